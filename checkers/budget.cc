@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "checkers/checker.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -52,9 +53,8 @@ bool Budget::Over(uint64_t steps) const {
 
 void Budget::Hold(uint64_t bytes, const char* what) const {
   if (Fits(bytes)) return;
-  throw OverBudget("out of memory: with " + std::string(what) + ", the check takes " +
-                   std::to_string(bytes) + " bytes, and " + std::to_string(memory_) +
-                   " are allowed");
+  throw OverBudget(Format("out of memory: with {}, the check takes {} bytes, and {} are allowed",
+                          what, bytes, memory_));
 }
 
 StepClock::StepClock() { step_clock = this; }

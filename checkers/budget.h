@@ -9,6 +9,8 @@
 #include <stdexcept>
 #include <string>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 
 struct CheckOptions;
@@ -51,7 +53,7 @@ class Budget {
   template <class Where>
   void Step(uint64_t steps, Where where) const {
     steps_ += steps;
-    if (steps_ >= kBetweenLooks && Over()) throw OverBudget("out of time " + where());
+    if (steps_ >= kBetweenLooks && Over()) throw OverBudget(Format("out of time {}", where()));
   }
   bool Fits(uint64_t bytes) const { return bytes <= memory_; }
   /// Throws OverBudget unless the bytes fit. `what` names the last thing that they include.

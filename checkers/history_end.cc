@@ -5,6 +5,7 @@
 
 #include "checkers/final_reads.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/history/convergence.h"
 #include "harness/history/run_course.h"
@@ -51,9 +52,9 @@ void HistoryEnd::NoteUnreadKeys(CheckResult* result) const {
   const auto note = [&](CheckEnding ending, uint64_t keys, const char* cause) {
     if (keys == 0) return;
     result->unchecked.push_back(
-        {ending, Grouped(keys) + " of " + NumberOf("written key", written_), cause});
+        {ending, Format("{} of {}", Grouped(keys), NumberOf("written key", written_)), cause});
     if (result->verdict != Verdict::kValid) return;
-    result->reason += "; not checked: " + result->unchecked.back().Words();
+    result->reason += Format("; not checked: {}", result->unchecked.back().Words());
     if (ending == CheckEnding::kUnfinished) result->verdict = Verdict::kUnknown;
   };
   note(CheckEnding::kDoesNotApply, unasked_, "no final read was sent");
@@ -71,12 +72,13 @@ void HistoryEnd::ReportStall(std::initializer_list<uint32_t> operations, Finding
   const KeyId key = findings->op(read).key;
   findings->Report("stalled", key, operations, [&] {
     return Explained{
-        "The replicas" + findings->Of(key) + " caught up only at the next write.\nAfter all of " +
-            "--recovery-time, " + findings->Name(read) + OnNode(findings->history(), read) +
-            " returned " + findings->Text(findings->op(read).output) +
-            ", and they had not converged. They did as soon as Cleave wrote something else, so the "
-            "data still exists. One cause is a new Raft leader that appends no entry of its own. "
-            "If the store is only slow, raise --recovery-time.",
+        Format("The replicas{} caught up only at the next write.\n"
+               "After all of --recovery-time, {}{} returned {}, and they had not converged. They "
+               "did as soon as Cleave wrote something else, so the data still exists. One cause is "
+               "a new Raft leader that appends no entry of its own. If the store is only slow, "
+               "raise --recovery-time.",
+               findings->Of(key), findings->Name(read), OnNode(findings->history(), read),
+               findings->Text(findings->op(read).output)),
         Json::object()};
   });
 }

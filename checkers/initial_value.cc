@@ -8,6 +8,7 @@
 #include "checkers/function_named.h"
 #include "checkers/sessions/consistency.h"
 #include "checkers/shapes/forms.h"
+#include "harness/base/format.h"
 #include "harness/history/checks.h"
 #include "harness/history/reading/versioned_values.h"
 #include "harness/history/records/record_table.h"
@@ -157,10 +158,12 @@ std::string DoubtOfInitialValue(const History& history, CheckOptions* options,
   with_blank.initial = history.values().ToText(blank);
   with_blank.witnesses = nullptr;
   CheckResult other = RunChecker(*FindChecker(result->checker), history, with_blank);
-  const std::string option = "--initial '" + with_blank.initial + "'";
+  const std::string option = Format("--initial '{}'", with_blank.initial);
   if (other.verdict != Verdict::kInvalid) {
-    return "the verdict depends on the initial value: give " + option +
-           " if registers begin with it, otherwise --initial null";
+    return Format(
+        "the verdict depends on the initial value: give {} if registers begin with it, otherwise "
+        "--initial null",
+        option);
   }
 
   const auto needs_blank = [&](uint32_t operation) { return early.Needs(operation, blank); };
@@ -172,11 +175,11 @@ std::string DoubtOfInitialValue(const History& history, CheckOptions* options,
   const EarlyValues early_in_other(history, other);
   const auto needs_null = [&](uint32_t i) { return early_in_other.Needs(i, kNull); };
   if (KeepCertainAnomalies(&other, needs_null)) {
-    other.reason += "; registers may begin with null or with " + with_blank.initial;
+    other.reason += Format("; registers may begin with null or with {}", with_blank.initial);
     *result = std::move(other);
     options->initial = with_blank.initial;
   } else if (!KeepCertainAnomalies(result, needs_blank)) {
-    result->reason += "; with " + option + " other operations are wrong";
+    result->reason += Format("; with {} other operations are wrong", option);
   }
   return "";
 }

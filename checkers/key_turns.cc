@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "checkers/findings.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -124,10 +125,8 @@ void ListUndecidedKeys(const History& history, std::span<const KeyId> keys, Chec
   Json& listed = result->data["undecided-keys"] = Json::array();
   for (const KeyId key : keys) ListValue(&listed, history.values(), name(key));
   if (result->verdict != Verdict::kInvalid) return;
-  result->reason +=
-      "; key " + history.values().ToShortText(name(keys[0])) +
-      (keys.size() == 1 ? " is" : " and " + std::to_string(keys.size() - 1) + " more are") +
-      " undecided";
+  result->reason += Format("; key {}{} undecided", history.values().ToShortText(name(keys[0])),
+                           keys.size() == 1 ? " is" : Format(" and {} more are", keys.size() - 1));
 }
 
 }  // namespace cleave

@@ -10,6 +10,7 @@
 #include "checkers/sessions/consistency.h"
 #include "checkers/shapes/forms.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 #include "harness/history/checks.h"
 
 namespace cleave {
@@ -31,13 +32,13 @@ std::string WhyNothingWasChecked(const History& history) {
     dropped += reads;
   }
   if (!answered) {
-    return "no operation was ok" + QuoteCommonestError(history) + ", so nothing was checked";
+    return Format("no operation was ok{}, so nothing was checked", QuoteCommonestError(history));
   }
   if (dropped == 0) return "";
-  return "no read was checked, because the value is nil or missing in " +
-         NumberOf("ok read", dropped) +
-         "; give --nil-is-value if they saw nil, or --value-field NAME if another field has their "
-         "result";
+  return Format(
+      "no read was checked, because the value is nil or missing in {}; give --nil-is-value if they "
+      "saw nil, or --value-field NAME if another field has their result",
+      NumberOf("ok read", dropped));
 }
 
 /// Whether the object accepts this update in every state, and the answer tells nothing about it.
@@ -71,7 +72,8 @@ std::string WhyNothingWasObserved(const History& history, std::string_view check
            (op.outcome == Outcome::kOk && !IsBlindUpdate(history, op, info));
   };
   if (!needs_reads || std::ranges::any_of(history.operations(), observes)) return "";
-  return "only writes were ok" + QuoteCommonestError(history) + ", so nothing observed the store";
+  return Format("only writes were ok{}, so nothing observed the store",
+                QuoteCommonestError(history));
 }
 
 std::string WhyNoTokenWasChecked(const History& history) {
@@ -97,7 +99,7 @@ void DoubtIfNothingWasChecked(const History& history, CheckResult* result) {
   if (why.empty() && valid) why = WhyNothingWasObserved(history, name);
   if (why.empty()) return;
   result->verdict = Verdict::kUnknown;
-  result->reason = valid ? why : result->reason + "; " + why;
+  result->reason = valid ? why : Format("{}; {}", result->reason, why);
   if (result->data.contains("holds")) result->data["holds"] = Json::array();
 }
 

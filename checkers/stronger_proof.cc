@@ -6,6 +6,7 @@
 #include "checkers/sessions/consistency.h"
 #include "checkers/shapes/forms.h"
 #include "checkers/shapes/unread.h"
+#include "harness/base/format.h"
 #include "harness/history/checks.h"
 
 namespace cleave {
@@ -42,7 +43,7 @@ CheckResult CheckOrProveStronger(const CheckerInfo& checker, const History& hist
   if (proof.verdict != Verdict::kValid) return result;
   const std::string level = transactions ? "strict-serializable" : "linearizable";
   result.verdict = Verdict::kValid;
-  result.reason = "it is " + level + ", which implies every weaker level: " + proof.reason;
+  result.reason = Format("it is {}, which implies every weaker level: {}", level, proof.reason);
   result.data["holds"] = Json::array({level});
   result.data.erase("lint");  // It advises on values that repeat.
   return result;

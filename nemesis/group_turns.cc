@@ -1,6 +1,7 @@
 // See group_turns.h.
 #include "nemesis/group_turns.h"
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
 #include "harness/run/live/store_view.h"
@@ -26,7 +27,8 @@ asio::awaitable<bool> GiveGroupItsTurn(FaultContext& context, const FaultInfo& f
   if (chooses) co_await groups.Ask();
   if (group.is_null()) {
     const bool aims = !has_nodes || has_leader;
-    if (aims && !follows_up) groups.NextTurn(fault.name + ":" + TextAt(*parameters, "shape"));
+    if (aims && !follows_up)
+      groups.NextTurn(Format("{}:{}", fault.name, TextAt(*parameters, "shape")));
     co_return has_role;
   }
   const StoreShape& shape = groups.shape();
@@ -34,8 +36,9 @@ asio::awaitable<bool> GiveGroupItsTurn(FaultContext& context, const FaultInfo& f
   const bool exists = shape.grouped() && shape.Find(name) != nullptr;
   if (exists) groups.GiveTurnTo(name);
   if (exists || !chooses) co_return exists;
-  throw FaultError(shape.grouped() ? UnknownWord("replica group", name, shape.Names())
-                                   : "no replica groups are known, so there is no " + name);
+  throw FaultError(shape.grouped()
+                       ? UnknownWord("replica group", name, shape.Names())
+                       : Format("no replica groups are known, so there is no {}", name));
 }
 
 void NameGroupInTurn(const FaultContext& context, const FaultInfo& fault, bool known,

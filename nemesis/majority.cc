@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/run/nodes/nodes.h"
@@ -70,8 +71,9 @@ asio::awaitable<void> RequireMajorityLeft(FaultContext& context, Json parameters
     const bool left = shape.grouped() ? FitsEachGroup(shape, away) : std::ssize(away) <= most;
     if (left) co_return;
     if (std::chrono::steady_clock::now() < end) continue;
-    throw FaultError("left out to keep a majority" +
-                     (others.empty() ? "" : ", while " + Join(others) + " did not serve"));
+    throw FaultError(
+        Format("left out to keep a majority{}",
+               others.empty() ? "" : Format(", while {} did not serve", Join(others))));
   }
 }
 

@@ -257,6 +257,12 @@ const FaultInfo* ResolveFault(const FaultOperation& operation, const Json& param
   return ResolveFault(operation.fault, parameters);
 }
 
+FaultRows ResolveFaults(const std::vector<std::string>& words) {
+  FaultRows rows;
+  for (const std::string& word : words) rows.push_back(ResolveFault(word));
+  return rows;
+}
+
 FaultInfo& AddSelectorRow(FaultInfo* fault, std::string selector) {
   FaultInfo row = *fault;
   row.selectors.clear();

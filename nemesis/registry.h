@@ -20,6 +20,9 @@ const FaultInfo* FindFault(std::string_view name);
 const FaultInfo* ResolveFault(std::string_view word, const Json& parameters = nullptr);
 /// The same for an event or a step of a schedule, whatever its label.
 const FaultInfo* ResolveFault(const FaultOperation& operation, const Json& parameters);
+using FaultRows = std::vector<const FaultInfo*>;
+/// The same for each word.
+FaultRows ResolveFaults(const std::vector<std::string>& words);
 /// The same for a fault of any table.
 const FaultInfo& SelectedRow(const FaultInfo& fault, const Json& parameters);
 /// Gives the selector a copy of the fault's row. The caller may change it until the next call.

@@ -1,6 +1,7 @@
 // See banner.h.
 #include "reports/banner.h"
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/faults/storm_steps.h"
 #include "harness/history/run_course.h"
@@ -19,28 +20,29 @@ namespace {
 
 std::string OptionsInBanner(const TestOptions& options) {
   const std::vector<std::string> words = ChangedOptions(options);
-  return words.empty() ? "" : " · <code>" + Escape(Shorten(CommandLine(words), 300)) + "</code>";
+  return words.empty() ? ""
+                       : Format(" · <code>{}</code>", Escape(Shorten(CommandLine(words), 300)));
 }
 
 std::string BannerLine(const std::string& html) {
-  return html.empty() ? "" : "<p class=\"why\">" + html + "</p>";
+  return html.empty() ? "" : Format("<p class=\"why\">{}</p>", html);
 }
 
 std::string BelowViolation(const ReportInput& input, const RunSummary& summary,
                            const FirstViolation& first) {
   const size_t others = AnomaliesOf(input.results).size() - 1;
-  return BannerLine(
-      WithCode(WithShortKeys(summary.example.empty() ? summary.consequence : summary.example)) +
-      " The anomaly is called <b>" + Escape(first.anomaly.name) + "</b>." +
-      (others == 0 ? "" : " <a href=\"#evidence\">There are more.</a>"));
+  return BannerLine(Format(
+      "{} The anomaly is called <b>{}</b>.{}",
+      WithCode(WithShortKeys(summary.example.empty() ? summary.consequence : summary.example)),
+      Escape(first.anomaly.name), others == 0 ? "" : " <a href=\"#evidence\">There are more.</a>"));
 }
 
 std::string KnownCausesHtml(const RunSummary& summary) {
   std::string html;
   for (const KnownCause& one : summary.known) {
     const std::string link = Escape(one.link);
-    html += "<p class=\"note\">" + WithCode(one.Words()) + " " +
-            (link.starts_with("https://") ? "<a href=\"" + link + "\">Source</a>" : link) + "</p>";
+    html += Format("<p class=\"note\">{} {}</p>", WithCode(one.Words()),
+                   link.starts_with("https://") ? Format("<a href=\"{}\">Source</a>", link) : link);
   }
   return html;
 }
@@ -54,22 +56,23 @@ std::string Reasons(const Judgement& results, const RunSummary& summary) {
   const bool valid = verdict == Verdict::kValid;
   if (valid && !promise.empty() && (summary.load.empty() || !results.proven.empty())) {
     const bool adds = summary.load.empty() && !results.proven.empty();
-    html = BannerLine("The promise was " + Escape(promise) + "." +
-                      (adds ? " The run checked only that " + Escape(results.proven) + "." : ""));
+    html = BannerLine(
+        Format("The promise was {}.{}", Escape(promise),
+               adds ? Format(" The run checked only that {}.", Escape(results.proven)) : ""));
   }
   for (const CheckResult& check : results.results) {
     if (check.verdict != verdict || (valid && !summary.load.empty())) continue;
-    html +=
-        BannerLine("<b>" + Escape(check.checker) + "</b>: " + WithCode(Shorten(check.reason, 800)));
+    html += BannerLine(
+        Format("<b>{}</b>: {}", Escape(check.checker), WithCode(Shorten(check.reason, 800))));
     if (valid) break;
   }
   // The reasons of any other verdict say this already.
   if (!valid) return html;
   html += BannerLine(Escape(summary.load));
   if (!summary.unchecked.empty())
-    html += BannerLine("<b>Not checked</b>: " + Escape(Join(summary.unchecked, "; ")));
+    html += BannerLine(Format("<b>Not checked</b>: {}", Escape(Join(summary.unchecked, "; "))));
   if (!summary.untried.empty())
-    html += BannerLine("<b>Not tried</b>: " + Escape(Join(summary.untried, "; ")));
+    html += BannerLine(Format("<b>Not tried</b>: {}", Escape(Join(summary.untried, "; "))));
   return html;
 }
 
@@ -80,16 +83,16 @@ std::string Warnings(const ReportInput& input, const Judgement& results) {
   size_t count = 0;
   const auto add = [&](const std::string& text) {
     if (text.empty() || ++count > kMostWarnings) return;
-    html += "<p class=\"note\">" + Escape(Shorten(text, 2000)) + "</p>";
+    html += Format("<p class=\"note\">{}</p>", Escape(Shorten(text, 2000)));
   };
-  for (const std::string& warning : results.HealthWarnings()) add("Warning: " + warning);
+  for (const std::string& warning : results.HealthWarnings()) add(Format("Warning: {}", warning));
   // A run that has failed often stops too early, so what it has not tested is no news.
   std::ranges::for_each(results.Warnings(/*untested=*/results.verdict != Verdict::kInvalid), add);
   if (input.test) std::ranges::for_each(input.test->warnings, add);
   std::ranges::for_each(input.history.warnings(), add);
   if (count <= kMostWarnings) return html;
-  return html + "<p class=\"note\">The run's files have " +
-         CountOf(count - kMostWarnings, "more warning") + ".</p>";
+  return Format("{}<p class=\"note\">The run's files have {}.</p>", html,
+                CountOf(count - kMostWarnings, "more warning"));
 }
 
 std::string FiguresOfWork(const ReportInput& input) {
@@ -126,7 +129,7 @@ std::string FiguresOfRun(const ReportInput& input) {
   const RunFigures figures = FiguresOf(input.results);
   if (!faults.empty() && !figures.served_share.empty())
     html += Figure(Percent(figures.served_share[0]), "availability");
-  return "<div class=\"figures\">" + html + "</div>";
+  return Format("<div class=\"figures\">{}</div>", html);
 }
 
 }  // namespace
@@ -134,8 +137,8 @@ std::string FiguresOfRun(const ReportInput& input) {
 std::string TitleOfReport(const ReportInput& input) {
   if (!input.test) return input.name.empty() ? "a recorded history" : input.name;
   const std::string& version = input.test->target_version;
-  return input.test->target + (version.empty() ? "" : " " + version) + " · " +
-         input.test->options.workload;
+  return Format("{}{} · {}", input.test->target, version.empty() ? "" : " " + version,
+                input.test->options.workload);
 }
 
 std::string BannerOfReport(const ReportInput& input) {
@@ -144,14 +147,16 @@ std::string BannerOfReport(const ReportInput& input) {
   const std::optional<FirstViolation> first = FirstViolationOf(input);
   const bool violated = first && results.verdict == Verdict::kInvalid;
   const RunSummary summary = SummaryOfRun(input);
-  const std::string anchor = first ? "<a id=\"" + AnchorOfAnomaly(first->number) + "\"></a>" : "";
-  return "<div class=\"banner " + Escape(verdict) + "\">" + anchor + "<p class=\"what\">" +
-         Escape(TitleOfReport(input)) + (input.test ? OptionsInBanner(input.test->options) : "") +
-         "</p><h1>" + VerdictBadge(verdict) + " <span class=\"headline\">" +
-         WithCode(WithShortKeys(summary.headline)) + "</span></h1>" +
-         BannerLine(Escape(summary.caveat)) +
-         (violated ? BelowViolation(input, summary, *first) : Reasons(results, summary)) +
-         KnownCausesHtml(summary) + Warnings(input, results) + FiguresOfRun(input) + "</div>";
+  const std::string anchor =
+      first ? Format("<a id=\"{}\"></a>", AnchorOfAnomaly(first->number)) : "";
+  return Format(
+      "<div class=\"banner {}\">{}<p class=\"what\">{}{}</p><h1>{} <span "
+      "class=\"headline\">{}</span></h1>{}{}{}{}{}</div>",
+      Escape(verdict), anchor, Escape(TitleOfReport(input)),
+      input.test ? OptionsInBanner(input.test->options) : "", VerdictBadge(verdict),
+      WithCode(WithShortKeys(summary.headline)), BannerLine(Escape(summary.caveat)),
+      violated ? BelowViolation(input, summary, *first) : Reasons(results, summary),
+      KnownCausesHtml(summary), Warnings(input, results), FiguresOfRun(input));
 }
 
 }  // namespace cleave

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/history/run_course.h"
 #include "reports/columns.h"
 #include "reports/drawing/histogram.h"
@@ -51,20 +52,23 @@ std::string SelectionColumns(const History& history, const Selection& selection)
 
 std::string SelectionNote(const ReportInput& input, const Selection& selection, int64_t width) {
   const size_t all = input.history.operations().size(), shown = selection.operations.size();
-  std::string text = "This run is too long for one page. The timeline has " + Grouped(shown) +
-                     " of its " + Grouped(all) + " operations: the first and the last";
+  std::string text = Format(
+      "This run is too long for one page. The timeline has {} of its {} operations: the first and "
+      "the last",
+      Grouped(shown), Grouped(all));
   if (!AnomaliesOf(input.results).empty()) text += ", those around each explained anomaly";
   if (!input.history.course().faults.empty()) {
-    text += std::string(", and those around the start and the end of ") +
-            (selection.every_fault ? "each fault" : "a sample of the faults");
+    text += Format(", and those around the start and the end of {}",
+                   selection.every_fault ? "each fault" : "a sample of the faults");
   }
-  text += ". The other " + Grouped(all - shown) +
-          " belong in the grey areas, and only the history file has them. The verdict and the "
-          "tables count all operations.";
+  text += Format(
+      ". The other {} belong in the grey areas, and only the history file has them. The verdict "
+      "and the tables count all operations.",
+      Grouped(all - shown));
   if (Clock(input.history).has_times()) {
-    text += " So do the charts, in steps of " + Duration(width) + ".";
+    text += Format(" So do the charts, in steps of {}.", Duration(width));
   }
-  return "<p class=\"note\" id=\"left-out\">" + Escape(text) + "</p>";
+  return Format("<p class=\"note\" id=\"left-out\">{}</p>", Escape(text));
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/history/checks.h"
@@ -18,7 +19,8 @@ namespace cleave {
 namespace {
 
 std::string AsSentence(const std::string& text) {
-  return Uppercase(text.substr(0, 1)) + text.substr(std::min<size_t>(1, text.size())) + ".";
+  return Format("{}{}.", Uppercase(text.substr(0, 1)),
+                text.substr(std::min<size_t>(1, text.size())));
 }
 
 bool IsMigration(const Judgement& results) { return results.Find("migration") != nullptr; }
@@ -32,7 +34,7 @@ std::string WhatWasTested(const ReportInput& input, const Judgement& results) {
                                     (with_version ? " " + Shorten(test.target_version, 40) : "")};
   if (const auto words = ChangedOptions(options); !words.empty())
     parts[0] += " " + Shorten(CommandLine(words), 100);
-  parts.push_back("workload " + options.workload);
+  parts.push_back(Format("workload {}", options.workload));
   if (!IsMigration(results)) parts.push_back(CountOf(options.nodes, "node"));
   const Clock clock(input.history);
   if (clock.has_times() && !input.history.operations().empty()) {
@@ -43,7 +45,7 @@ std::string WhatWasTested(const ReportInput& input, const Judgement& results) {
     const int64_t seconds = (time + 500'000'000) / 1'000'000'000;
     parts.push_back(seconds == 0 ? "under 1 s" : Grouped(seconds) + " s");
   }
-  parts.push_back("seed " + std::to_string(options.seed));
+  parts.push_back(Format("seed {}", options.seed));
   return Join(parts);
 }
 
@@ -66,11 +68,12 @@ std::string LoadOfRun(const ReportInput& input) {
   }
   if (others > 0) parts.push_back(CountOf(others, "other fault"));
   const CheckResult* const judge = input.results.JudgeOfData();
-  const std::string work =
-      judge != nullptr && judge->data.contains("exchanges")
-          ? "About " + CountOf(CountAt(judge->data, "exchanges"), "exchange") + " with the store"
-          : CountOf(input.history.operations().size(), "operation");
-  const std::string load = work + " met " + (parts.empty() ? "no fault" : JoinWithAnd(parts)) + ".";
+  const std::string work = judge != nullptr && judge->data.contains("exchanges")
+                               ? Format("About {} with the store",
+                                        CountOf(CountAt(judge->data, "exchanges"), "exchange"))
+                               : CountOf(input.history.operations().size(), "operation");
+  const std::string load =
+      Format("{} met {}.", work, parts.empty() ? "no fault" : JoinWithAnd(parts));
   const RunEffort effort = input.results.effort.value_or(RunEffort());
   if (effort.leader_changes == 0) return load;
   const char* const verb = effort.guessed_changes > 0 ? " Cleave counted " : " Cleave saw ";
@@ -93,17 +96,17 @@ std::string HeadlineOfPass(const ReportInput& input, const Judgement& results) {
   if (!input.test || judge == nullptr) return "No check found an anomaly.";
   if (judge->data.contains("headline")) return TextAt(judge->data, "headline");
   if (judge->data.contains("compared-rows")) {
-    return "All " + CountOf(CountAt(judge->data, "compared-rows"), "compared row") +
-           " arrived at the destination.";
+    return Format("All {} arrived at the destination.",
+                  CountOf(CountAt(judge->data, "compared-rows"), "compared row"));
   }
   const std::string& store = input.test->target;
-  if (!results.proven.empty()) return "The run checked only that " + results.proven + ".";
+  if (!results.proven.empty()) return Format("The run checked only that {}.", results.proven);
   if (results.promise.empty() || judge->ending() == CheckEnding::kDoesNotApply)
-    return "No check found an anomaly in " + store + ".";
+    return Format("No check found an anomaly in {}.", store);
   const std::string adjective = AdjectiveOfLevel(results.promise);
-  return store +
-         (adjective.empty() ? " kept " + NounOfLevel(results.promise) : " stayed " + adjective) +
-         ".";
+  return Format("{}{}.", store,
+                adjective.empty() ? Format(" kept {}", NounOfLevel(results.promise))
+                                  : Format(" stayed {}", adjective));
 }
 
 std::string HeadlineOfVerdict(const ReportInput& input, const Judgement& results) {
@@ -134,16 +137,16 @@ std::string BrokenLevel(const CheckResult& judge, const std::string& promise) {
   const std::string weaker = WeakerBrokenLevel(judge.data, promise);
   const std::string level = weaker.empty() ? promise : weaker, even = weaker.empty() ? "" : "even ";
   const std::string adjective = AdjectiveOfLevel(level);
-  const std::string broken =
-      adjective.empty() ? "violates " + even + NounOfLevel(level) : "is not " + even + adjective;
-  std::string text = "The history " + broken;
+  const std::string broken = adjective.empty() ? Format("violates {}{}", even, NounOfLevel(level))
+                                               : Format("is not {}{}", even, adjective);
+  std::string text = Format("The history {}", broken);
   const uint64_t keys = CountAt(judge.data, "keys"), invalid = CountAt(judge.data, "invalid-keys");
   const bool per_key = CheckNamed(judge.checker).Has(CheckInfo::kPerKey);
   if (per_key && keys > 1 && invalid > 0)
-    text += " in " + Grouped(invalid) + " of " + Grouped(keys) + " keys";
+    text += Format(" in {} of {} keys", Grouped(invalid), Grouped(keys));
   const Json& holds = ListAt(judge.data, "holds");
   if (per_key && holds.size() == 1 && holds[0].is_string())
-    text += ", but it keeps " + NounOfLevel(holds[0]);
+    text += Format(", but it keeps {}", NounOfLevel(holds[0]));
   return text + ".";
 }
 
@@ -153,14 +156,14 @@ std::string ConsequenceOf(const ReportInput& input, const Judgement& results,
   const std::string store = input.test ? input.test->target : "The store";
   const CheckInfo info = CheckNamed(check.checker);
   if (check.data.contains("consequence")) return TextAt(check.data, "consequence");
-  if (!info.consequence.empty()) return store + " " + std::string(info.consequence) + ".";
+  if (!info.consequence.empty()) return Format("{} {}.", store, info.consequence);
   if (info.Has(CheckInfo::kComparesRows)) return "The migration damaged the data.";
   const std::string broken = TextAt(check.data, "broken");
-  if (!broken.empty()) return store + " broke its promise of " + broken + ".";
+  if (!broken.empty()) return Format("{} broke its promise of {}.", store, broken);
   std::string promise = results.promise;
   if (promise.empty() && info.Has(CheckInfo::kPerKey)) promise = check.checker;
   if (&check != results.JudgeOfData() || promise.empty())
-    return "The check " + check.checker + " failed.";
+    return Format("The check {} failed.", check.checker);
   return BrokenLevel(check, promise);
 }
 
@@ -169,18 +172,18 @@ std::string ConsequenceOf(const ReportInput& input, const Judgement& results,
 std::string HeadlineOfLoss(uint64_t count, const Json& detail, bool diverged) {
   const uint64_t keys = CountAt(detail, "written-keys"), read = CountAt(detail, "read-keys");
   std::string text = keys == 0   ? CountOf(count, "acknowledged write")
-                     : read == 0 ? Grouped(count) + " of " + CountOf(keys, "written key")
-                                 : Grouped(count) + " of " + CountOf(read, "key") +
-                                       " in a sample of the " + Grouped(keys) + " written ones";
+                     : read == 0 ? Format("{} of {}", Grouped(count), CountOf(keys, "written key"))
+                                 : Format("{} of {} in a sample of the {} written ones",
+                                          Grouped(count), CountOf(read, "key"), Grouped(keys));
   std::vector<std::string> nodes;
   for (const Json& node : ListAt(detail, "nodes")) {
     if (node.is_string()) nodes.push_back(node);
   }
   text += count == 1 ? " was " : " were ";
-  text += nodes.empty() ? "lost" : "missing on " + JoinWithAnd(nodes);
-  if (diverged) return "The replicas have diverged: " + text + ".";
+  text += nodes.empty() ? "lost" : Format("missing on {}", JoinWithAnd(nodes));
+  if (diverged) return Format("The replicas have diverged: {}.", text);
   const std::string when = TextAt(At(detail, "story"), "when");
-  return text + (when.empty() ? "" : (count == 1 ? " " : ", for example ") + when) + ".";
+  return Format("{}{}.", text, when.empty() ? "" : (count == 1 ? " " : ", for example ") + when);
 }
 
 void SummarizeViolation(const ReportInput& input, const Judgement& results,
@@ -226,7 +229,7 @@ RunSummary Summarize(const ReportInput& input) {
   summary.tested = WhatWasTested(input, results);
   summary.load = LoadOfRun(input);
   const std::string real = TextAt(input.test->target_description, "test_double_of");
-  if (!real.empty()) summary.caveat = "A test double stood in for " + Shorten(real, 100) + ".";
+  if (!real.empty()) summary.caveat = Format("A test double stood in for {}.", Shorten(real, 100));
   return summary;
 }
 
@@ -238,7 +241,7 @@ std::vector<std::string> ChangedOptions(const TestOptions& options) {
   std::vector<std::string> words;
   for (const auto& [name, value] : options.target_flags) {
     if (!std::ranges::contains(options.command, "--" + name)) {
-      words.insert(words.end(), {"--set", name + "=" + value});
+      words.insert(words.end(), {"--set", Format("{}={}", name, value)});
       continue;
     }
     words.push_back("--" + name);

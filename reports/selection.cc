@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/history/run_course.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -175,8 +176,8 @@ std::vector<size_t> SelectFaults(const History& history, const Judgement& result
 
 std::string RowsNote(size_t rows, const std::string& which) {
   if (rows <= kMostTableRows) return "";
-  return "<p class=\"note\">This table shows " + Grouped(kMostTableRows) + " of " + Grouped(rows) +
-         " rows: " + Escape(which) + ".</p>";
+  return Format("<p class=\"note\">This table shows {} of {} rows: {}.</p>",
+                Grouped(kMostTableRows), Grouped(rows), Escape(which));
 }
 
 }  // namespace cleave

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/text.h"
 #include "targets/connect/url_parts.h"
@@ -126,7 +127,7 @@ bool RowMatches(const DialectRow& row, const std::string& name, const std::strin
   std::string plain = Folded(value);
   if (plain == "1" || plain == "yes" || plain == "on") plain = "true";
   if (plain == "0" || plain == "no" || plain == "off") plain = "false";
-  return row.from == Folded(name) || row.from == Folded(name) + "=" + plain;
+  return row.from == Folded(name) || row.from == Format("{}={}", Folded(name), plain);
 }
 
 void SetParameterOnce(const std::string& name, const std::string& value, std::string* known) {
@@ -134,7 +135,7 @@ void SetParameterOnce(const std::string& name, const std::string& value, std::st
                         TurnsTlsOn(value) == TurnsTlsOn(*known);
   if (known->empty()) *known = value;
   if (*known == value || same_tls) return;
-  throw UsageError("--connect: the URL has more than one " + name);
+  throw UsageError(Format("--connect: the URL has more than one {}", name));
 }
 
 /// The client of the store refuses the other parameters that it does not know.
@@ -154,12 +155,13 @@ void TranslateParameters(const UrlDialect& dialect, bool jdbc, StoreUrl* url) {
     });
   }
   for (const auto& [name, value] : left) {
-    if ((" " + dialect.dropped + " ").contains(" " + Folded(name) + " ")) continue;
+    if ((Format(" {} ", dialect.dropped)).contains(Format(" {} ", Folded(name)))) continue;
     const bool own = name == "allow" || name == "reads";  // Cleave's, in every dialect
     if (jdbc && !own) {
-      throw UsageError("--connect: Cleave's client does not know the parameter " + name +
-                       "\n  remove it if it only tunes your driver; docs/connect.md has the "
-                       "parameters for TLS");
+      throw UsageError(Format(
+          "--connect: Cleave's client does not know the parameter {}\n"
+          "  remove it if it only tunes your driver; docs/connect.md has the parameters for TLS",
+          name));
     }
     SetParameterOnce(name, value, &url->parameters[name]);
   }
@@ -180,9 +182,9 @@ void TranslateRedisUrl(const std::string& family, StoreUrl* url) {
   }
   if (family == "unix" || url->scheme.ends_with("+unix") || url->scheme.ends_with("+socket")) {
     const std::string folder = url->host == "localhost" ? "" : url->host;
-    url->host = std::filesystem::absolute(folder + "/" + std::exchange(url->path, ""));
+    url->host = std::filesystem::absolute(Format("{}/{}", folder, std::exchange(url->path, "")));
   } else if (url->scheme.find_first_of("+:") != std::string::npos && !tls) {
-    throw UsageError("--connect: " + url->scheme + ":// is not supported; name the servers");
+    throw UsageError(Format("--connect: {}:// is not supported; name the servers", url->scheme));
   }
   url->scheme = tls ? "rediss" : "redis";
   MoveParameter("db", url, &url->path);

@@ -3,6 +3,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "harness/base/format.h"
 #include "harness/base/shell_word.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
@@ -16,7 +17,7 @@ namespace {
 void AddTargetFlag(const std::string& target, const TargetFlag& flag,
                    std::vector<TestOption>* rows) {
   const std::string meaning =
-      ": " + flag.summary + (flag.values.empty() ? "" : ": " + Join(flag.values));
+      Format(": {}{}", flag.summary, flag.values.empty() ? "" : ": " + Join(flag.values));
   const auto known = std::ranges::find(*rows, flag.name, &TestOption::name);
   if (known == rows->end()) {
     const bool path = !flag.folder.empty() || flag.number == "FILE";
@@ -99,19 +100,20 @@ std::string InOwnWords(const CLI::Error& error) {
     p = SplitAtMarks(error.what(), marks);
     return !p.empty();
   };
-  if (is({": 1 required ", " missing"})) return p[0] + " needs a value";
-  if (is({": At Most "}) || is({": At most "})) return p[0] + " is given more than once";
+  if (is({": 1 required ", " missing"})) return Format("{} needs a value", p[0]);
+  if (is({": At Most "}) || is({": At most "})) return Format("{} is given more than once", p[0]);
   if (is({": Value ", " not in range "})) {
     std::erase_if(p[2], [](char c) { return c == '[' || c == ']'; });
     if (const size_t dash = p[2].find(" - "); dash != std::string::npos) {
       p[2].replace(dash, 3, " to ");  // Later releases of CLI11 write a dash.
     }
-    return p[0] + " takes a whole number from " + p[2] + ", not '" + p[1] + "'";
+    return Format("{} takes a whole number from {}, not '{}'", p[0], p[2], p[1]);
   }
   if (is({": ", " not in {", "}"})) {
-    return UnknownWord("value of " + p[0], p[1], CLI::detail::split(p[2], ','));
+    return UnknownWord(Format("value of {}", p[0]), p[1], CLI::detail::split(p[2], ','));
   }
-  if (is({"Could not convert: ", " = "})) return p[1] + " cannot take the value '" + p[2] + "'";
+  if (is({"Could not convert: ", " = "}))
+    return Format("{} cannot take the value '{}'", p[1], p[2]);
   return error.what();
 }
 

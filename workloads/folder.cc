@@ -1,5 +1,6 @@
 // folder: each group of threads adds objects to its own folder, removes some of them again, and
 // lists the folder. After ops_per_key operations it takes the next folder, so listings stay short.
+#include "harness/base/format.h"
 #include "harness/run/generators/generator_parts.h"
 #include "workloads/built_in.h"
 #include "workloads/key_groups.h"
@@ -37,7 +38,7 @@ Workload MakeFolder(const WorkloadOptions& options) {
   workload.functions = {"add", "remove", "read"};
   const auto make = [seed = options.seed, operations](int64_t key) {
     constexpr int64_t kFoldersWithOtherNames = 10;
-    return OperationsOfFolder(Random::For(seed, "folder " + KeyName(key)).Next(),
+    return OperationsOfFolder(Random::For(seed, Format("folder {}", KeyName(key))).Next(),
                               key % kFoldersWithOtherNames * operations + 1, operations);
   };
   workload.generator = gen::Concurrent(threads, -1, make, KeyName);

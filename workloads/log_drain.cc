@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/generators/generator_parts.h"
 #include "workloads/recent_keys.h"
@@ -164,12 +165,11 @@ Backlog LogDrain::Left() const {
   backlog.what = unwritten ? "no node took a record for"
                  : group   ? "the group did not consume"
                            : "no node served";
-  backlog.what += " the log " + log->name;
-  if (!unwritten)
-    backlog.what += " from offset " + std::to_string(group ? log->consumed : log->read) + " on";
-  backlog.what += error.empty() ? " (no poll gave an error" : " (last error: " + error;
+  backlog.what += Format(" the log {}", log->name);
+  if (!unwritten) backlog.what += Format(" from offset {} on", group ? log->consumed : log->read);
+  backlog.what += error.empty() ? " (no poll gave an error" : Format(" (last error: {}", error);
   const auto more = std::count_if(log + 1, logs_.end(), is_stuck);
-  if (more > 0) backlog.what += "; " + std::to_string(more + 1) + " logs are stuck";
+  if (more > 0) backlog.what += Format("; {} logs are stuck", more + 1);
   backlog.what += ")";
   if (group && !has_consumed_) {
     backlog.excuse = "the group has never consumed a record, so its client may be wrong";

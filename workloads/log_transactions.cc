@@ -5,6 +5,7 @@
 #include <charconv>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/run/generators/generator_parts.h"
 #include "workloads/built_in.h"
@@ -25,7 +26,8 @@ double ShareOfAborts(const WorkloadOptions& options) {
   unsigned percent = 100;
   const char* const end = text.data() + text.size();
   if (std::from_chars(text.data(), end, percent).ptr != end || percent >= 100) {
-    throw UsageError(given->first + " must be a whole number from 0 to 99, not \"" + text + '"');
+    throw UsageError(
+        Format("{} must be a whole number from 0 to 99, not \"{}\"", given->first, text));
   }
   return percent / 100.0;
 }

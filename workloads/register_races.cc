@@ -39,9 +39,7 @@ RaceStage Loops(bool with_writer) {
   return stage;
 }
 
-void Append(const RacePlan& more, RacePlan* plan) {
-  plan->insert(plan->end(), more.begin(), more.end());
-}
+void Append(const RacePlan& more, RacePlan* plan) { plan->append_range(more); }
 
 RacePlan PlanOfCreates(const RaceOptions& with, int64_t key) {
   using enum RaceMove;

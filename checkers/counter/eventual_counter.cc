@@ -9,6 +9,7 @@
 #include "checkers/initial_value.h"
 #include "checkers/moments.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -61,8 +62,7 @@ class EventualCounter {
       } else if (op.output != kNoValue && op.output != kNull &&
                  (Number(i) < low || Number(i) > high)) {
         Report(Number(i) < low ? "below-bounds" : "above-bounds", i, kNone,
-               "the adds until then allow only " + std::to_string(low) + " to " +
-                   std::to_string(high));
+               Format("the adds until then allow only {} to {}", low, high));
       }
     }
   }
@@ -87,12 +87,13 @@ class EventualCounter {
     for (const uint32_t read : reads) {
       if (!maybe.Leads(sure, Number(read))) {
         if (end_.CaughtUp(f_.op(read).key)) return HistoryEnd::ReportStall({read}, &f_);
-        Report("wrong-final-read", read, kNone,
-               "it is a final read, and the acknowledged adds sum to " + std::to_string(sure) +
-                   (initial_ == 0 ? "" : " with the initial value") +
-                   (open == 0 ? ""
-                              : ". The " + NumberOf("add", open) +
-                                    " of unknown outcome cannot make up the difference"));
+        Report(
+            "wrong-final-read", read, kNone,
+            Format("it is a final read, and the acknowledged adds sum to {}{}{}", sure,
+                   initial_ == 0 ? "" : " with the initial value",
+                   open == 0 ? ""
+                             : Format(". The {} of unknown outcome cannot make up the difference",
+                                      NumberOf("add", open))));
         continue;
       }
       if (before != kNone) Agree(before, read, maybe);
@@ -109,8 +110,8 @@ class EventualCounter {
     if (IsEventual(f_.options()) ? Number(first) == Number(second) : late) return;
     if (end_.CaughtUp(f_.op(first).key)) return HistoryEnd::ReportStall({first, second}, &f_);
     Report("diverged", second, first,
-           f_.Name(first) + " returned " + std::to_string(Number(first)) +
-               ". Both are final reads, and no late add explains the difference");
+           Format("{} returned {}. Both are final reads, and no late add explains the difference",
+                  f_.Name(first), Number(first)));
   }
 
   /// What an operation added or read.
@@ -118,16 +119,16 @@ class EventualCounter {
     const ValueId value = f_.op(i).function == kAdd ? f_.op(i).input : f_.op(i).output;
     if (f_.values().IsInt(value)) return f_.values().AsInt(value);
     if (value == kNull && f_.op(i).function == kRead) return initial_;
-    throw std::invalid_argument("a counter holds whole numbers; " + f_.Name(i) + " has " +
-                                f_.Text(value));
+    throw std::invalid_argument(
+        Format("a counter holds whole numbers; {} has {}", f_.Name(i), f_.Text(value)));
   }
 
   void Report(const char* name, uint32_t read, uint32_t other, const std::string& but) {
     const KeyId key = f_.op(read).key;
     f_.Report(name, key, {read, other}, [&] {
-      return Explained{f_.Name(read) + f_.Of(key) + " returned " + std::to_string(Number(read)) +
-                           ", but " + but + ".",
-                       {{"value", Number(read)}}};
+      return Explained{
+          Format("{}{} returned {}, but {}.", f_.Name(read), f_.Of(key), Number(read), but),
+          {{"value", Number(read)}}};
     });
   }
 
@@ -159,7 +160,8 @@ CheckResult CheckEventualCounter(const History& history, const CheckOptions& opt
     }
     if (final_reads == 0) shown.unknown = "no final read completed, and any other read may lag";
     shown.data = {{"final-reads", final_reads}};
-    shown.valid = "every acknowledged add is counted in " + NumberOf("final read", final_reads);
+    shown.valid =
+        Format("every acknowledged add is counted in {}", NumberOf("final read", final_reads));
     return shown;
   });
   end.NoteUnreadKeys(&result);

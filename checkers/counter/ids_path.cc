@@ -2,6 +2,7 @@
 #include "checkers/object/fast_columns.h"
 #include "checkers/object/fast_paths.h"
 #include "checkers/object/object_words.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 
@@ -20,8 +21,8 @@ FastResult CheckIdsPath(const ObjectHistory& object, std::vector<uint32_t>* orde
     if (first == again) continue;
     const ObjectWords words(object);
     return FastViolation("non-linearizable",
-                         "An identifier" + words.OfKey() + " was given twice: " +
-                             words.Answered(first) + ", and " + words.Answered(again) + ".",
+                         Format("An identifier{} was given twice: {}, and {}.", words.OfKey(),
+                                words.Answered(first), words.Answered(again)),
                          {first, again});
   }
   if (order != nullptr) *order = std::move(completed);

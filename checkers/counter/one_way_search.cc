@@ -14,6 +14,7 @@
 #include "checkers/counter/counter_amounts.h"
 #include "checkers/mix_bits.h"
 #include "checkers/object/guided_searches.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -153,7 +154,7 @@ class OneWaySearch {
     std::sort(moves_.begin() + static_cast<ptrdiff_t>(first), moves_.end(),
               [&](uint32_t a, uint32_t b) { return op(a).ret > op(b).ret; });
     budget_.Step(1 + moves_.size() - choices_.back().moves,
-                 [&] { return "near event " + std::to_string(horizon); });
+                 [&] { return Format("near event {}", horizon); });
   }
 
   /// Lists the crashed adds. They are tried after all completed adds, because a much later read may

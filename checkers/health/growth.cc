@@ -6,6 +6,7 @@
 #include <set>
 
 #include "checkers/health/health.h"
+#include "harness/base/format.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -98,10 +99,9 @@ class GrowthSearch {
     const auto words = [&](const ResourceSample& s) {
       return resource_.in_bytes ? ByteSize(resource_.amount(s)) : Grouped(s.descriptors);
     };
-    text_ = std::string("The ") + resource_.noun + " of " + first.node + " grew steadily from " +
-            words(first) + " to " + words(last) + " in " +
-            Duration((last.ms - first.ms) * 1'000'000) + ", during " + Grouped(operations) +
-            " operations.";
+    text_ = Format("The {} of {} grew steadily from {} to {} in {}, during {} operations.",
+                   resource_.noun, first.node, words(first), words(last),
+                   Duration((last.ms - first.ms) * 1'000'000), Grouped(operations));
   }
 
   const History& history_;

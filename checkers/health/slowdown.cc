@@ -6,6 +6,7 @@
 
 #include "checkers/health/health.h"
 #include "checkers/run/service_times.h"
+#include "harness/base/format.h"
 #include "harness/base/percentile.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
@@ -86,8 +87,8 @@ class SlowTail {
     if (in_turn_ < 3 || time_ < kLeastSlowTime) return "";
     after_.resize(kept_);
     before_.resize(kept_);
-    return " stayed slow after the faults. The median latency rose from " +
-           Duration(Percentile(&before_, 500)) + " to " + Duration(Percentile(&after_, 500)) + ".";
+    return Format(" stayed slow after the faults. The median latency rose from {} to {}.",
+                  Duration(Percentile(&before_, 500)), Duration(Percentile(&after_, 500)));
   }
 
  private:
@@ -165,9 +166,10 @@ std::vector<HealthWarning> FindSlowdown(const History& history,
   }
   std::vector<std::pair<std::string, SlowTail*>> tails = {{"The store", &store}};
   for (auto& [node, tail] : by_node) {
-    if (node != 0) tails.emplace_back("Node " + history.node_names()[node], &tail);
+    if (node != 0) tails.emplace_back(Format("Node {}", history.node_names()[node]), &tail);
   }
-  for (auto& [f, tail] : by_function) tails.emplace_back("Each " + history.FunctionName(f), &tail);
+  for (auto& [f, tail] : by_function)
+    tails.emplace_back(Format("Each {}", history.FunctionName(f)), &tail);
   for (const auto& [who, tail] : tails) {
     if (const std::string words = tail->Words(); !words.empty()) return {{"slow", who + words}};
   }

@@ -17,6 +17,7 @@
 #include "checkers/object/object_words.h"
 #include "checkers/object/places.h"
 #include "checkers/shapes/forms.h"
+#include "harness/base/format.h"
 #include "harness/history/numbers/decimal.h"
 
 namespace cleave {
@@ -55,7 +56,7 @@ class OwnedLockPath {
   };
 
   const ModelOp& op(uint32_t i) const { return object_.ops[i]; }
-  std::string TheLock() const { return "the lock" + words_.OfKey(); }
+  std::string TheLock() const { return Format("the lock{}", words_.OfKey()); }
   std::string Named(uint32_t i) const { return words_.Who(i) + AtEvents(op(i).call, op(i).ret); }
   static FastResult Violation(std::string text, std::vector<uint32_t> evidence) {
     std::erase(evidence, kNone);
@@ -105,12 +106,12 @@ class OwnedLockPath {
     const std::string what = Capital(Named(i)) + (op(i).mismatch ? " was refused" : " succeeded");
     if (owner.holds == 0) {
       const bool held = !holdings_.empty() && holdings_.back().release == kNone;
-      return Violation(what + ", although its process did not hold " + TheLock() + ".",
+      return Violation(Format("{}, although its process did not hold {}.", what, TheLock()),
                        {held ? holdings_.back().acquire : kNone, i});
     }
     const uint32_t first = holdings_[owner.holding].acquire;
-    return Violation(what + ", although its process held " + TheLock() + " " +
-                         NumberOf("time", owner.holds) + " since " + Named(first) + ".",
+    return Violation(Format("{}, although its process held {} {} since {}.", what, TheLock(),
+                            NumberOf("time", owner.holds), Named(first)),
                      {first, owner.holds > 1 ? owner.latest_acquire : kNone, i});
   }
 
@@ -149,18 +150,19 @@ class OwnedLockPath {
     const std::string release =
         first.release == kNone
             ? "it never gave the lock back"
-            : "its release was not called before event " + std::to_string(op(first.release).call);
-    return Violation("Two processes held " + TheLock() + " at once.\n" +
-                         Capital(words_.HadReturned(second.acquire)) + " after " +
-                         words_.HadReturned(first.acquire) + ", and " + release + ".",
+            : Format("its release was not called before event {}", op(first.release).call);
+    return Violation(Format("Two processes held {} at once.\n{} after {}, and {}.", TheLock(),
+                            Capital(words_.HadReturned(second.acquire)),
+                            words_.HadReturned(first.acquire), release),
                      {first.acquire, first.release, second.acquire, second.release});
   }
 
   FastResult OldToken(const Holding& first, const Holding& second) const {
-    return Violation("A holder of " + TheLock() + " got no larger token than an earlier one.\n" +
-                         Capital(words_.Answered(first.acquire)) + ", and later " +
-                         words_.Answered(second.acquire) + ".",
-                     {first.acquire, first.release, second.acquire, second.release});
+    return Violation(
+        Format("A holder of {} got no larger token than an earlier one.\n"
+               "{}, and later {}.",
+               TheLock(), Capital(words_.Answered(first.acquire)), words_.Answered(second.acquire)),
+        {first.acquire, first.release, second.acquire, second.release});
   }
 
   FastResult PlaceRefusals() {
@@ -177,11 +179,12 @@ class OwnedLockPath {
         continue;
       }
       const Holding last = h == 0 ? Holding{kNone} : holdings_[h - 1];
-      return Violation(Capital(Named(i)) + " was refused, although " + TheLock() + " was free.\n" +
-                           (h == 0 ? "Nobody had acquired it yet."
-                                   : Capital(words_.HadReturned(last.release)) +
-                                         ", and nobody had acquired it since."),
-                       {last.acquire, last.release, i});
+      return Violation(
+          Format("{} was refused, although {} was free.\n{}", Capital(Named(i)), TheLock(),
+                 h == 0 ? "Nobody had acquired it yet."
+                        : Format("{}, and nobody had acquired it since.",
+                                 Capital(words_.HadReturned(last.release)))),
+          {last.acquire, last.release, i});
     }
     return {};
   }

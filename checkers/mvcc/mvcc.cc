@@ -6,6 +6,7 @@
 
 #include "checkers/mvcc/mvcc_search.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -60,15 +61,16 @@ class MvccJudge {
     std::string why = fresh.why;
     std::ranges::replace(why, '\n', ' ');
     if (history_.report && !history_.source->has_all_clients()) {
-      return "other clients may be missing, so give the folder of the whole report. " + why;
+      return Format("other clients may be missing, so give the folder of the whole report. {}",
+                    why);
     }
     if (used && fresh.revision <= beginning) {
-      return "etcd may have had keys before the test began. " + why;
+      return Format("etcd may have had keys before the test began. {}", why);
     }
     log_.findings().Report("non-linearizable", kNoKey, fresh.operations, [&] {
-      return Explained{"No choice of the requests without an answer explains " +
-                           MvccRevisionWords(fresh.revision) + ".\nThe best choice ends there. " +
-                           why,
+      return Explained{Format("No choice of the requests without an answer explains {}.\n"
+                              "The best choice ends there. {}",
+                              MvccRevisionWords(fresh.revision), why),
                        {{"revision", fresh.revision}}};
     });
     return "";
@@ -81,8 +83,8 @@ class MvccJudge {
     }
     const auto answers =
         static_cast<uint64_t>(std::ranges::count(history_.requests, true, &MvccRequest::ok));
-    Shown shown = {NumberOf("answer", answers) + " and " + NumberOf("event", events) +
-                       " of watches agree on all revisions up to " + std::to_string(log_.newest()),
+    Shown shown = {Format("{} and {} of watches agree on all revisions up to {}",
+                          NumberOf("answer", answers), NumberOf("event", events), log_.newest()),
                    "",
                    {{"answers", answers},
                     {"watches", history_.watches.size()},
@@ -90,17 +92,17 @@ class MvccJudge {
                     {"revision", log_.newest()}}};
     if (searched_.end == End::kGaveUp) shown.data["gaps-searched"] = false;
     if (history_.report) {
-      shown.valid =
-          "the answers of all " + std::to_string(answers) + " requests can be put in one order";
+      shown.valid = Format("the answers of all {} requests can be put in one order", answers);
       if (!history_.watches.empty()) {
-        shown.valid += ", and the watches agree with it in " + NumberOf("event", events);
+        shown.valid += Format(", and the watches agree with it in {}", NumberOf("event", events));
       }
       shown.data["operations"] = history_.requests.size();
       shown.data["gaps"] = searched_.gaps;
     }
     std::vector<std::string> fields;
     for (const ValueId field : history_.left_out) fields.push_back(log_.findings().Text(field));
-    if (!fields.empty()) shown.valid += "; unknown fields were left out: " + Listed(fields, ", ");
+    if (!fields.empty())
+      shown.valid += Format("; unknown fields were left out: {}", Listed(fields, ", "));
     return shown;
   }
 

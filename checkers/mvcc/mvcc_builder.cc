@@ -7,6 +7,7 @@
 
 #include "checkers/shapes/forms.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -63,7 +64,7 @@ int64_t MvccBuilder::Number(ValueId value, int64_t least) const {
     if (std::from_chars(text.data(), end, number).ptr != end) number = INT64_MAX;
   }
   if (number >= least && number <= kLargest) return number;
-  throw MvccUnread{value, "a whole number" + (least < 0 ? "" : " from " + std::to_string(least))};
+  throw MvccUnread{value, Format("a whole number{}", least < 0 ? "" : Format(" from {}", least))};
 }
 
 bool MvccBuilder::Flag(ValueId value) const {
@@ -162,13 +163,13 @@ void MvccBuilder::Lose(const MvccUnread& unread) {
   if (!read_.unread.empty()) return;
   const Operation& op = history_.operations()[at_];
   read_.unread =
-      std::string("this model cannot read the ") + (unread.expected.empty() ? "field " : "value ") +
-      values_.ToShortText(unread.value) + " of " +
-      (read_.report
-           ? "event " + std::to_string(op.call) +
-                 (history_.has_origins() ? " (" + history_.OriginOf(at_) + ")" : "")
-           : ProcessOf(history_, op) + history_.FunctionName(op.function) + AtEvent(op.call)) +
-      (unread.expected.empty() ? "" : "; it expects " + unread.expected);
+      Format("this model cannot read the {} {} of {}{}",
+             unread.expected.empty() ? "field" : "value", values_.ToShortText(unread.value),
+             read_.report
+                 ? Format("event {}{}", op.call,
+                          history_.has_origins() ? Format(" ({})", history_.OriginOf(at_)) : "")
+                 : ProcessOf(history_, op) + history_.FunctionName(op.function) + AtEvent(op.call),
+             unread.expected.empty() ? "" : Format("; it expects {}", unread.expected));
 }
 
 void MvccBuilder::LoseWrite(const MvccUnread& unread, int64_t revision) {

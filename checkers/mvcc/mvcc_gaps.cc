@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 namespace {
 
@@ -148,12 +150,13 @@ std::optional<MvccGaps::Branch> MvccGaps::Cause(const MvccRevision& gap) {
     const MvccLease lease = before.entry.lease;
     const bool leased = example.entry.deleted() && lease != 0 && lease != kUnknownLease;
     log_.Report("unexplained-change", "", revision, {example.source, witness}, [&] {
-      return "No request explains the changes of " + MvccRevisionWords(revision) + ".\n" +
-             log_.Proof(example) + " No write was answered with that revision. None of those " +
-             "without an answer can have made exactly its changes before " + log_.Name(witness) +
-             " returned" +
-             (leased ? ", and neither can the end of lease " + log_.history().leases[lease] : "") +
-             ".";
+      return Format(
+          "No request explains the changes of {}.\n"
+          "{} No write was answered with that revision. None of those without an answer can have "
+          "made exactly its changes before {} returned{}.",
+          MvccRevisionWords(revision), log_.Proof(example), log_.Name(witness),
+          leased ? Format(", and neither can the end of lease {}", log_.history().leases[lease])
+                 : "");
     });
     return {};
   }
@@ -166,9 +169,11 @@ std::optional<MvccGaps::Branch> MvccGaps::Cause(const MvccRevision& gap) {
   const uint32_t request = causes[0].request->operation;
   const MvccChange& other = examples_[made_.at(causes[0].request)];
   log_.Report("applied-twice", "duplicate", revision, {request, other.source, example.source}, [&] {
-    return "A request took effect twice.\n" + log_.Proof(other) + " " + log_.Proof(example) +
-           " Of the requests without an answer, " + log_.Name(request) +
-           " can have made either, but none is left for the other.";
+    return Format(
+        "A request took effect twice.\n"
+        "{} {} Of the requests without an answer, {} can have made either, but none is left for "
+        "the other.",
+        log_.Proof(other), log_.Proof(example), log_.Name(request));
   });
   return {};
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "checkers/words.h"
+#include "harness/base/format.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -36,8 +37,9 @@ std::string MvccHistory::Name(uint32_t operation) const {
                            : request->then.size() == 1 && request->conditions.empty()
                                ? kSteps[static_cast<size_t>(request->then[0].kind)]
                                : kKinds[static_cast<size_t>(request->kind)];
-  return "the " + name +
-         (source->has_origins() ? " (" + source->OriginOf(operation) + ")" : AtEvent(op.call));
+  return Format(
+      "the {}{}", name,
+      source->has_origins() ? Format(" ({})", source->OriginOf(operation)) : AtEvent(op.call));
 }
 
 std::string MvccHistory::KeyText(MvccKey key) const {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/history/faster_time.h"
 #include "harness/history/run_course.h"
 
@@ -59,10 +60,11 @@ MvccLeases::MvccLeases(const MvccLog& log)
       Revived(id, denial, *lease.use);
     } else if (!MayEndBefore(lease, denial.operation)) {
       log.Report("lost-lease", "", 0, {lease.grant->operation, denial.operation}, [&] {
-        return "A lease disappeared long before its time.\n" + log.Name(lease.grant->operation) +
-               " created lease " + log.history().leases[id] + " for " +
-               std::to_string(lease.grant->ttl) + " s. Nobody had revoked it, but " +
-               log.Name(denial.operation) + " did not find it.";
+        return Format(
+            "A lease disappeared long before its time.\n"
+            "{} created lease {} for {} s. Nobody had revoked it, but {} did not find it.",
+            log.Name(lease.grant->operation), log.history().leases[id], lease.grant->ttl,
+            log.Name(denial.operation));
       });
     }
   }
@@ -119,9 +121,11 @@ void MvccLeases::Take(const MvccRequest& request, MvccLease id) {
 
 void MvccLeases::Revived(MvccLease id, const MvccRequest& end, const MvccRequest& use) const {
   log_.Report("revived-lease", "", use.revision, {end.operation, use.operation}, [&] {
-    return "A lease came back after it had ended.\n" + log_.Name(end.operation) +
-           (end.ok() ? " revoked lease " : " did not find lease ") + log_.history().leases[id] +
-           ", but " + log_.Name(use.operation) + " found it afterwards.";
+    return Format(
+        "A lease came back after it had ended.\n"
+        "{} {} {}, but {} found it afterwards.",
+        log_.Name(end.operation), end.ok() ? "revoked lease" : "did not find lease",
+        log_.history().leases[id], log_.Name(use.operation));
   });
 }
 

@@ -7,6 +7,7 @@
 
 #include "checkers/mvcc/mvcc_sort.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -67,9 +68,9 @@ MvccLog::MvccLog(const MvccHistory& history, Findings* findings)
       findings_(*findings),
       beginning_(history.Beginning()),
       foreign_(history.foreign) {
-  FindSightings();
-  BigVector<Sight> sights = Sights();
-  JudgeValues(sights);
+  FindSeenRevisions();
+  BigVector<Observation> observations = Observations();
+  JudgeValues(observations);
   // Members that disagree about whether a write happened also disagree about later revisions.
   const int64_t diverged = horizon_;
   changes_.reserve(history.requests.size());
@@ -82,8 +83,8 @@ MvccLog::MvccLog(const MvccHistory& history, Findings* findings)
   }
   for (const MvccRequest& request : history.requests) JudgeRead(request);
   JudgeCompactions();
-  Learn(sights);
-  sights = BigVector<Sight>();
+  Learn(observations);
+  observations = BigVector<Observation>();
   JudgeFuture();
   Index();
 }
@@ -108,17 +109,18 @@ void MvccLog::ForEachEntry(Take take) const {
   }
 }
 
-BigVector<MvccLog::Sight> MvccLog::Sights() const {
-  BigVector<Sight> sights(history_.entries.size());
+BigVector<MvccLog::Observation> MvccLog::Observations() const {
+  BigVector<Observation> observations(history_.entries.size());
   ForEachEntry([&](uint32_t i, int64_t at, uint32_t source) {
-    Sight& sight = sights[i];
-    if (sight.source == kNone)
-      sight = {history_.entries[i].mod, history_.entries[i].key, i, source};
-    sight.until = std::max(sight.until, at);
+    Observation& observation = observations[i];
+    if (observation.source == kNone)
+      observation = {history_.entries[i].mod, history_.entries[i].key, i, source};
+    observation.until = std::max(observation.until, at);
   });
-  std::erase_if(sights, [](const Sight& sight) { return sight.source == kNone; });
-  SortByRevision(&sights, [](const Sight& s) { return std::pair(s.mod, s.key); });
-  return sights;
+  std::erase_if(observations,
+                [](const Observation& observation) { return observation.source == kNone; });
+  SortByRevision(&observations, [](const Observation& s) { return std::pair(s.mod, s.key); });
+  return observations;
 }
 
 std::span<const MvccRevision> MvccLog::revisions(int64_t first) const {
@@ -157,38 +159,7 @@ const MvccRequest* MvccLog::CompactionOf(int64_t revision, Position position) co
   return nullptr;
 }
 
-std::string MvccLog::Words(const MvccEntry& change) const {
-  return (change.deleted() ? "the deletion of "
-                           : "the put of " + history_.ValueText(change.value) + " to ") +
-         KeyText(change.key) + " at " + MvccRevisionWords(change.mod);
-}
-
-std::string MvccLog::FieldWords(const MvccEntry& entry) const {
-  std::vector<std::string> known;
-  if (entry.version == kLaterVersion) known.emplace_back("a version above 1");
-  if (entry.version > 0) known.push_back("version " + std::to_string(entry.version));
-  if (entry.create > 0) known.push_back("create revision " + std::to_string(entry.create));
-  if (entry.lease != kUnknownLease && !history_.report) {
-    known.push_back(entry.lease == 0 ? "no lease" : "lease " + history_.leases[entry.lease]);
-  }
-  return Listed(known, " and ");
-}
-
-std::string MvccLog::Proof(const MvccChange& change) const {
-  const MvccEntry& entry = change.entry;
-  const std::string key = KeyText(entry.key), revision = MvccRevisionWords(entry.mod);
-  const std::string did = entry.deleted()
-                              ? " deleted " + key
-                              : " set " + key + " to " + history_.ValueText(entry.value);
-  if (change.source == kNone) return "The end of a lease" + did + " at " + revision + ".";
-  const MvccRequest* const request = history_.RequestOf(change.source);
-  const bool made =
-      request != nullptr && (!request->ok() || (request->writes && request->revision == entry.mod));
-  return Capital(Name(change.source)) +
-         (made ? did + " at " + revision : " shows that " + revision + did) + ".";
-}
-
-void MvccLog::FindSightings() {
+void MvccLog::FindSeenRevisions() {
   BigVector<int64_t> highest(findings_.history().operations().size());  // by operation
   BigVector<uint32_t> by_return(findings_.history().event_count(), kNone);
   const auto add = [&](uint32_t operation, int64_t revision) {
@@ -208,27 +179,28 @@ void MvccLog::FindSightings() {
   }
   for (Position ret = 0; ret < by_return.size(); ++ret) {
     const uint32_t i = by_return[ret];
-    if (i != kNone && highest[i] > newest()) sightings_.push_back({ret, i, highest[i]});
+    if (i != kNone && highest[i] > newest()) seen_revisions_.push_back({ret, i, highest[i]});
   }
 }
 
 int64_t MvccLog::NewestAt(Position position) const {
-  const Sighting* const before = NewestBefore(position);
+  const SeenRevision* const before = NewestBefore(position);
   return before == nullptr ? 0 : before->revision;
 }
 
 uint32_t MvccLog::Witness(int64_t revision) const {
-  return std::ranges::lower_bound(sightings_, revision, {}, &Sighting::revision)->operation;
+  return std::ranges::lower_bound(seen_revisions_, revision, {}, &SeenRevision::revision)
+      ->operation;
 }
 
-const MvccLog::Sighting* MvccLog::NewestBefore(Position call) const {
+const MvccLog::SeenRevision* MvccLog::NewestBefore(Position call) const {
   // Most questions come in the order of the calls.
-  std::span<const Sighting> part = std::span(sightings_).subspan(hint_);
+  std::span<const SeenRevision> part = std::span(seen_revisions_).subspan(hint_);
   part = part.first(std::min<size_t>(part.size(), 8));
-  if (part.empty() || call <= part.front().ret || call > part.back().ret) part = sightings_;
-  const auto after = std::ranges::lower_bound(part, call, {}, &Sighting::ret);
+  if (part.empty() || call <= part.front().ret || call > part.back().ret) part = seen_revisions_;
+  const auto after = std::ranges::lower_bound(part, call, {}, &SeenRevision::ret);
   if (after == part.begin()) return nullptr;
-  hint_ = static_cast<size_t>(&after[-1] - sightings_.data());
+  hint_ = static_cast<size_t>(&after[-1] - seen_revisions_.data());
   return &after[-1];
 }
 
@@ -240,21 +212,24 @@ const MvccRequest*& MvccLog::Writer(int64_t revision) {
 void MvccLog::TakeWrite(const MvccRequest& request) {
   const int64_t number = request.revision;
   const MvccRequest*& writer = Writer(number);
-  const Sighting* const before = NewestBefore(request.call);
+  const SeenRevision* const before = NewestBefore(request.call);
   const auto write = [&] { return Name(request.operation); };
   if (writer != nullptr) {
     const uint32_t other = writer->operation;
     Report("duplicate-revision", "revision went back", number, {other, request.operation}, [&] {
-      return "The store gave " + MvccRevisionWords(number) + " to two writes.\n" + Name(other) +
-             " and " + write() + " both changed keys, and both got that revision.";
+      return Format(
+          "The store gave {} to two writes.\n"
+          "{} and {} both changed keys, and both got that revision.",
+          MvccRevisionWords(number), Name(other), write());
     });
   } else if (before != nullptr && before->revision >= number) {
     Report("revision-regressed", "revision went back", number,
            {before->operation, request.operation}, [&] {
-             return "The store went back from " + MvccRevisionWords(before->revision) + " to " +
-                    std::to_string(number - 1) + ".\n" + Name(before->operation) + " returned " +
-                    MvccRevisionWords(before->revision) + ". After that, " + write() +
-                    " was called and made " + MvccRevisionWords(number) + ".";
+             return Format(
+                 "The store went back from {} to {}.\n"
+                 "{} returned {}. After that, {} was called and made {}.",
+                 MvccRevisionWords(before->revision), number - 1, Name(before->operation),
+                 MvccRevisionWords(before->revision), write(), MvccRevisionWords(number));
            });
   } else {
     writer = &request;
@@ -284,13 +259,14 @@ void MvccLog::JudgeRead(const MvccRequest& request) {
   }
   if (request.ok() && named > request.revision - (request.writes ? 1 : 0)) {
     Report("future-read", "", named, {read}, [&] {
-      return "A read returned the keys of a revision that the store had not reached.\n" +
-             Name(read) + " read " + MvccRevisionWords(named) + ", and returned " +
-             MvccRevisionWords(request.revision) + " as the current one.";
+      return Format(
+          "A read returned the keys of a revision that the store had not reached.\n"
+          "{} read {}, and returned {} as the current one.",
+          Name(read), MvccRevisionWords(named), MvccRevisionWords(request.revision));
     });
   }
   if (request.writes || request.local) return;
-  const Sighting* const before = NewestBefore(request.call);
+  const SeenRevision* const before = NewestBefore(request.call);
   if (before == nullptr) return;
   const bool denied = request.refusal == MvccRequest::Refusal::kFutureRevision && named > 0 &&
                       named <= before->revision;
@@ -301,12 +277,12 @@ void MvccLog::JudgeRead(const MvccRequest& request) {
     return;
   }
   Report("stale-read", "", request.revision, {before->operation, read}, [&] {
-    return "A request saw an older revision than one that had been returned before.\n" +
-           Name(before->operation) + " returned " + MvccRevisionWords(before->revision) +
-           ". After that, " + Name(read) + " was called and " +
-           (old ? "saw " + MvccRevisionWords(request.revision)
-                : "was told that " + MvccRevisionWords(named) + " is in the future") +
-           ".";
+    return Format(
+        "A request saw an older revision than one that had been returned before.\n"
+        "{} returned {}. After that, {} was called and {}.",
+        Name(before->operation), MvccRevisionWords(before->revision), Name(read),
+        old ? Format("saw {}", MvccRevisionWords(request.revision))
+            : Format("was told that {} is in the future", MvccRevisionWords(named)));
   });
 }
 
@@ -326,15 +302,17 @@ void MvccLog::JudgeCompactions() const {
     for (const MvccStep& step : request.steps()) {
       if (step.at == 0 || step.at >= last->at) continue;
       Report("read-of-compacted", "", step.at, {last->operation, request.operation}, [&] {
-        return "A read returned a revision that had been compacted.\n" + Name(last->operation) +
-               " removed everything before " + MvccRevisionWords(last->at) + ". After that, " +
-               Name(request.operation) + " read " + MvccRevisionWords(step.at) + ".";
+        return Format(
+            "A read returned a revision that had been compacted.\n"
+            "{} removed everything before {}. After that, {} read {}.",
+            Name(last->operation), MvccRevisionWords(last->at), Name(request.operation),
+            MvccRevisionWords(step.at));
       });
     }
   }
 }
 
-void MvccLog::JudgeValues(const BigVector<Sight>& sights) {
+void MvccLog::JudgeValues(const BigVector<Observation>& observations) {
   struct Put {
     bool possible = false;    // a request that may have happened puts this value
     uint32_t failed = kNone;  // a request that did not
@@ -352,13 +330,15 @@ void MvccLog::JudgeValues(const BigVector<Sight>& sights) {
     }
   }
   boost::unordered_flat_map<Pair, Put> puts;
-  std::vector<const Sight*> others;
-  for (const Sight& sight : sights) {
-    const MvccEntry& entry = history_.entries[sight.entry];
+  std::vector<const Observation*> others;
+  for (const Observation& observation : observations) {
+    const MvccEntry& entry = history_.entries[observation.entry];
     if (entry.deleted() || entry.value == kUnknownValue || foreign_.Has(entry.mod)) continue;
-    if (answered_at(sight.mod) != Pair(entry.key, entry.value)) others.push_back(&sight);
+    if (answered_at(observation.mod) != Pair(entry.key, entry.value))
+      others.push_back(&observation);
   }
-  for (const Sight* sight : others) puts[{sight->key, history_.entries[sight->entry].value}] = {};
+  for (const Observation* observation : others)
+    puts[{observation->key, history_.entries[observation->entry].value}] = {};
   for (const MvccRequest& request : history_.requests) {
     for (const bool then : {true, false}) {
       const bool possible =
@@ -372,44 +352,48 @@ void MvccLog::JudgeValues(const BigVector<Sight>& sights) {
       }
     }
   }
-  for (const Sight* const other : others) {
-    const Sight& sight = *other;
-    const MvccEntry& entry = history_.entries[sight.entry];
+  for (const Observation* const other : others) {
+    const Observation& observation = *other;
+    const MvccEntry& entry = history_.entries[observation.entry];
     Put& put = puts[{entry.key, entry.value}];
     if (std::exchange(put.possible, true)) continue;  // it is reported once
     if (puts.contains({entry.key, kUnknownValue})) continue;
     horizon_ = std::min(horizon_, entry.mod);
-    const auto shows = [&] { return Proof({entry, sight.source}); };
+    const auto shows = [&] { return Proof({entry, observation.source}); };
     if (put.failed == kNone) {
-      Report("read-of-unwritten", "", entry.mod, {sight.source}, [&] {
-        return "The store has a value that nobody wrote.\n" + shows() +
-               " No request puts that there.";
+      Report("read-of-unwritten", "", entry.mod, {observation.source}, [&] {
+        return Format(
+            "The store has a value that nobody wrote.\n"
+            "{} No request puts that there.",
+            shows());
       });
     } else {
-      Report("failed-write-visible", "failed write", entry.mod, {put.failed, sight.source}, [&] {
-        return "A write took effect, although the store had answered that it did not.\n" + shows() +
-               " Only " + Name(put.failed) +
-               " puts that there, and its answer says that it did not.";
-      });
+      Report("failed-write-visible", "failed write", entry.mod, {put.failed, observation.source},
+             [&] {
+               return Format(
+                   "A write took effect, although the store had answered that it did not.\n"
+                   "{} Only {} puts that there, and its answer says that it did not.",
+                   shows(), Name(put.failed));
+             });
     }
   }
 }
 
-void MvccLog::Learn(const BigVector<Sight>& sights) {
+void MvccLog::Learn(const BigVector<Observation>& observations) {
   SortByRevision(&changes_, kMvccPlace);
   changes_.erase(std::ranges::unique(changes_, {}, kMvccPlace).begin(), changes_.end());
   const size_t written = changes_.size();  // the changes of gaps follow
   size_t next = 0;
-  for (const Sight& sight : sights) {
-    findings_.Step(16, sight.source);
-    if (sight.until < sight.mod) continue;  // see JudgeFuture
-    const MvccChange seen = {history_.entries[sight.entry], sight.source, sight.source,
-                             sight.until};
+  for (const Observation& observation : observations) {
+    findings_.Step(16, observation.source);
+    if (observation.until < observation.mod) continue;  // see JudgeFuture
+    const MvccChange seen = {history_.entries[observation.entry], observation.source,
+                             observation.source, observation.until};
     const auto place = kMvccPlace(seen);
     while (next < written && kMvccPlace(changes_[next]) < place) ++next;
     if (next < written && kMvccPlace(changes_[next]) == place) {
       Merge(seen, nullptr, &changes_[next]);
-    } else if (const MvccRequest* const writer = Writer(sight.mod)) {
+    } else if (const MvccRequest* const writer = Writer(observation.mod)) {
       Merge(seen, writer, nullptr);
     } else if (changes_.size() > written && kMvccPlace(changes_.back()) == place) {
       Merge(seen, nullptr, &changes_.back());
@@ -429,11 +413,12 @@ void MvccLog::Merge(const MvccChange& seen, const MvccRequest* writer, MvccChang
     const uint32_t other = known != nullptr ? known->source : writer->operation;
     if (number < horizon_ && !went_back_) {
       Report("conflicting-revision", "", number, {other, seen.source}, [&] {
-        return "Two answers disagree about what " + MvccRevisionWords(number) + " changed.\n" +
-               (known != nullptr ? Proof(*known)
-                                 : Name(other) + " made that revision, and left " +
-                                       KeyText(entry.key) + " alone.") +
-               " " + Proof(seen);
+        return Format("Two answers disagree about what {} changed.\n{} {}",
+                      MvccRevisionWords(number),
+                      known != nullptr ? Proof(*known)
+                                       : Format("{} made that revision, and left {} alone.",
+                                                Name(other), KeyText(entry.key)),
+                      Proof(seen));
       });
     }
     horizon_ = std::min(horizon_, number);
@@ -444,9 +429,11 @@ void MvccLog::Merge(const MvccChange& seen, const MvccRequest* writer, MvccChang
   const char* const field = MergeMvccFields(entry, &known->entry);
   if (field == nullptr || number >= horizon_ || std::exchange(disputed_, number) == number) return;
   Report("wrong-metadata", "", number, {known->source, known->describer, seen.source}, [&] {
-    return std::string("Answers disagree about the ") + field + " of " + KeyText(entry.key) +
-           ".\n" + Proof(*known) + " Other answers give it " + FieldWords(known->entry) + ", but " +
-           Name(seen.source) + " gives it " + FieldWords(entry) + ".";
+    return Format(
+        "Answers disagree about the {} of {}.\n"
+        "{} Other answers give it {}, but {} gives it {}.",
+        field, KeyText(entry.key), Proof(*known), FieldWords(known->entry), Name(seen.source),
+        FieldWords(entry));
   });
 }
 
@@ -454,8 +441,8 @@ void MvccLog::JudgeFuture() const {
   ForEachEntry([&](uint32_t i, int64_t at, uint32_t source) {
     if (history_.entries[i].mod <= at || at >= horizon_) return;
     Report("future-read", "", at, {source}, [&] {
-      return "An answer about " + MvccRevisionWords(at) + " has a later change.\n" +
-             Proof({history_.entries[i], source});
+      return Format("An answer about {} has a later change.\n{}", MvccRevisionWords(at),
+                    Proof({history_.entries[i], source}));
     });
   });
 }

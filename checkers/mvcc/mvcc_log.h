@@ -8,6 +8,7 @@
 
 #include "checkers/findings.h"
 #include "checkers/mvcc/mvcc_history.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 
@@ -65,7 +66,7 @@ class MvccLog {
   /// and whatever else is wrong there would only be its consequence.
   int64_t horizon() const { return horizon_; }
   /// The highest revision in any answer.
-  int64_t newest() const { return sightings_.empty() ? 0 : sightings_.back().revision; }
+  int64_t newest() const { return seen_revisions_.empty() ? 0 : seen_revisions_.back().revision; }
   /// The first operation to return that shows this revision or a later one, up to newest().
   uint32_t Witness(int64_t revision) const;
   /// When that operation returned. Whatever made the revision was called before.
@@ -93,20 +94,20 @@ class MvccLog {
   std::string Proof(const MvccChange& change) const;
 
  private:
-  struct Sighting {
+  struct SeenRevision {
     Position ret = 0;
     uint32_t operation = 0;
     int64_t revision = 0;
   };
-  struct Sight {
+  struct Observation {
     int64_t mod = 0;
     MvccKey key = 0;
     uint32_t entry = 0, source = kNone;
     int64_t until = 0;  // the last revision at which it was seen
   };
 
-  void FindSightings();
-  const Sighting* NewestBefore(Position call) const;
+  void FindSeenRevisions();
+  const SeenRevision* NewestBefore(Position call) const;
   /// The place for the answered write of a revision, which holds nullptr if there is none.
   const MvccRequest*& Writer(int64_t revision);
   void TakeWrite(const MvccRequest& request);
@@ -116,9 +117,9 @@ class MvccLog {
   template <class Take>
   void ForEachEntry(Take take) const;
   /// The distinct entries in answers, by revision and key.
-  BigVector<Sight> Sights() const;
-  void JudgeValues(const BigVector<Sight>& sights);
-  void Learn(const BigVector<Sight>& sights);
+  BigVector<Observation> Observations() const;
+  void JudgeValues(const BigVector<Observation>& observations);
+  void Learn(const BigVector<Observation>& observations);
   void Merge(const MvccChange& seen, const MvccRequest* writer, MvccChange* known);
   void JudgeFuture() const;
   void Index();
@@ -134,7 +135,7 @@ class MvccLog {
   BigVector<const MvccChange*> by_key_;  // by key and revision
   std::vector<uint32_t> first_of_key_;   // indices into by_key_
   MvccSpans foreign_;
-  BigVector<Sighting> sightings_;  // each higher and later than the one before
+  BigVector<SeenRevision> seen_revisions_;  // each higher and later than the one before
   mutable size_t hint_ = 0;        // the sighting that NewestBefore found last
   int64_t disputed_ = 0;           // the last revision whose fields were reported
   bool went_back_ = false;
@@ -142,8 +143,6 @@ class MvccLog {
   int64_t horizon_ = INT64_MAX;
 };
 
-inline std::string MvccRevisionWords(int64_t revision) {
-  return "revision " + std::to_string(revision);
-}
+inline std::string MvccRevisionWords(int64_t revision) { return Format("revision {}", revision); }
 
 }  // namespace cleave

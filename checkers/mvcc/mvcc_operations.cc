@@ -2,6 +2,7 @@
 #include "checkers/mvcc/mvcc_builder.h"
 #include "checkers/shapes/forms.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -38,10 +39,10 @@ class MvccOperationReader : public MvccBuilder {
   std::array<ValueId, N + 1> Only(ValueId map, const std::string_view (&names)[N]) const {
     const auto found = Fields(map, names);
     if (found[N] == kNoValue && map != kNoValue) return found;
-    throw MvccUnread{map, "a map of " + Listed({names, names + N}, " and ")};
+    throw MvccUnread{map, Format("a map of {}", Listed({names, names + N}, " and "))};
   }
   static ValueId Needed(ValueId field, ValueId map, const char* name) {
-    if (field == kNoValue) throw MvccUnread{map, std::string("the field ") + name};
+    if (field == kNoValue) throw MvccUnread{map, Format("the field {}", name)};
     return field;
   }
   int64_t Positive(ValueId field, ValueId map, const char* name) const {

@@ -6,6 +6,7 @@
 #include "checkers/mvcc/mvcc_gaps.h"
 #include "checkers/mvcc/mvcc_sort.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -121,22 +122,23 @@ void MvccReplay::WrongBranch(const MvccRequest& request, int64_t before) {
   const char* const name = request.succeeded ? "lost-update" : "wrong-condition";
   object_(name, "", before, {request.operation, last.source}, [&] {
     if (request.conditions.empty()) {
-      return "A transaction without a condition failed.\n" + log_.Name(request.operation) +
-             " says so.";
+      return Format("A transaction without a condition failed.\n{} says so.",
+                    log_.Name(request.operation));
     }
-    return std::string(request.succeeded ? "A transaction succeeded against its condition.\n"
-                                         : "A transaction failed, but its conditions held.\n") +
-           log_.Name(request.operation) + " compared " + log_.KeyText(last.entry.key) + " at " +
-           MvccRevisionWords(before) + ". " + State(last);
+    return Format("{}{} compared {} at {}. {}",
+                  request.succeeded ? "A transaction succeeded against its condition.\n"
+                                    : "A transaction failed, but its conditions held.\n",
+                  log_.Name(request.operation), log_.KeyText(last.entry.key),
+                  MvccRevisionWords(before), State(last));
   });
 }
 
 std::string MvccReplay::State(const MvccChange& last) const {
   if (last.entry.mod == 0) return "Nothing had written that key.";
   if (last.seen_until != kMvccVanished)
-    return log_.Proof(last) + " That was its last known change.";
-  return Capital(log_.Name(last.source)) + " shows that it was gone at " +
-         MvccRevisionWords(last.entry.mod) + ".";
+    return Format("{} That was its last known change.", log_.Proof(last));
+  return Format("{} shows that it was gone at {}.", Capital(log_.Name(last.source)),
+                MvccRevisionWords(last.entry.mod));
 }
 
 void MvccReplay::Apply(MvccChange change) {
@@ -159,10 +161,10 @@ void MvccReplay::Apply(MvccChange change) {
   if (const char* field = MergeMvccFields(expected, &entry)) {
     object_("wrong-metadata", "", entry.mod, {change.source, change.describer, last.source}, [&] {
       expected.lease = shown.lease;
-      return log_.KeyText(entry.key) + " has a wrong " + field + ".\n" + log_.Proof(change) + " " +
-             (change.describer == kNone ? "An answer" : Capital(log_.Name(change.describer))) +
-             " gives it " + log_.FieldWords(shown) + ", but it should have " +
-             log_.FieldWords(expected) + ". " + State(last);
+      return Format("{} has a wrong {}.\n{} {} gives it {}, but it should have {}. {}",
+                    log_.KeyText(entry.key), field, log_.Proof(change),
+                    change.describer == kNone ? "An answer" : Capital(log_.Name(change.describer)),
+                    log_.FieldWords(shown), log_.FieldWords(expected), State(last));
     });
   }
   if (!entry.deleted()) Outlives(change, entry.mod, kNone);
@@ -177,19 +179,19 @@ void MvccReplay::Outlives(const MvccChange& change, int64_t at, uint32_t reader,
   if (end.revision > at) return;
   if (doubts_ && !outlived_.insert(lease).second) return;
   object_("key-outlived-lease", "", at, {change.source, end.request->operation, reader}, [&] {
-    return log_.KeyText(change.entry.key) + " outlived its lease.\n" + log_.Proof(change) +
-           " That put has lease " + log_.history().leases[lease] + ", which " +
-           log_.Name(end.request->operation) +
-           (end.request->ok() ? " had ended at " : " did not find by ") +
-           MvccRevisionWords(end.revision) + ". The key still existed at " + MvccRevisionWords(at) +
-           ".";
+    return Format(
+        "{} outlived its lease.\n"
+        "{} That put has lease {}, which {} {} {}. The key still existed at {}.",
+        log_.KeyText(change.entry.key), log_.Proof(change), log_.history().leases[lease],
+        log_.Name(end.request->operation), end.request->ok() ? "had ended at" : "did not find by",
+        MvccRevisionWords(end.revision), MvccRevisionWords(at));
   });
 }
 
 void MvccReplay::WrongRange(const Look& look, const std::string& what) {
   object_("wrong-range", "", look.at, {look.operation}, [&] {
-    return "An answer does not fit its request.\n" + log_.Name(look.operation) +
-           " returned entries " + what + ".";
+    return Format("An answer does not fit its request.\n{} returned entries {}.",
+                  log_.Name(look.operation), what);
   });
 }
 
@@ -205,9 +207,9 @@ bool MvccReplay::SeesEntry(const Look& look, const MvccEntry& entry, const char*
   // The log has reported an entry from the future, unless the request itself makes it later.
   if (entry.mod > look.at + (look.writes ? 1 : 0)) return false;
   object_(anomaly, "", look.at, {look.operation, last.source}, [&] {
-    return "An answer shows " + log_.KeyText(entry.key) + " as it was not at " +
-           MvccRevisionWords(look.at) + ".\n" + log_.Name(look.operation) + " shows it as " +
-           log_.Words(entry) + " left it. " + State(last);
+    return Format("An answer shows {} as it was not at {}.\n{} shows it as {} left it. {}",
+                  log_.KeyText(entry.key), MvccRevisionWords(look.at), log_.Name(look.operation),
+                  log_.Words(entry), State(last));
   });
   return false;
 }
@@ -219,20 +221,24 @@ void MvccReplay::SeesNo(const Look& look, MvccKey key, uint32_t describer) {
     const bool unseen = keys_.MayBeDeleted(key, look.at, false);
     const MvccWatch* const watch = unseen ? keys_.WatchOfGap(look.at) : nullptr;
     const auto gone = [&] {
-      return log_.Proof(last) + " " + Capital(log_.Name(reader)) +
-             " shows that the key was gone at " + MvccRevisionWords(look.at) + ". ";
+      return Format("{} {} shows that the key was gone at {}. ", log_.Proof(last),
+                    Capital(log_.Name(reader)), MvccRevisionWords(look.at));
     };
     if (watch == nullptr) {
       object_("lost-write", "", look.at, {last.source, reader}, [&] {
-        return log_.KeyText(key) + " is gone, although nothing deleted it.\n" + gone() +
-               "No revision in between " + (doubts_ ? "can have " : "") + "deleted it.";
+        return Format(
+            "{} is gone, although nothing deleted it.\n"
+            "{}No revision in between {}deleted it.",
+            log_.KeyText(key), gone(), doubts_ ? "can have " : "");
       });
     } else {
       object_("watch-missed-delete", "missed delete", look.at,
               {last.source, reader, watch->operation}, [&] {
-                return "Watches left out the deletion of " + log_.KeyText(key) + ".\n" + gone() +
-                       "Watches passed all revisions that can have deleted it, such as " +
-                       log_.Name(watch->operation) + ", without that event.";
+                return Format(
+                    "Watches left out the deletion of {}.\n"
+                    "{}Watches passed all revisions that can have deleted it, such as {}, without "
+                    "that event.",
+                    log_.KeyText(key), gone(), log_.Name(watch->operation));
               });
     }
   }
@@ -264,7 +270,7 @@ void MvccReplay::Sees(const Look& look, const MvccStep& step) {
   if (!step.cut()) keys_.Settle(step.range, look.at);
   if (step.count < 0) return;
   if (step.count < size || (!step.cut() && step.count != size)) {
-    return WrongRange(look, "that contradict its count of " + std::to_string(step.count));
+    return WrongRange(look, Format("that contradict its count of {}", step.count));
   }
   if (step.cut() && !keys_.AnyInDoubt(look.at)) SeesCount(look, step);
 }
@@ -278,10 +284,11 @@ void MvccReplay::SeesCount(const Look& look, const MvccStep& step) {
     return;
   }
   object_("wrong-range", "", look.at, {look.operation}, [&] {
-    return "An answer has a wrong count.\n" + log_.Name(look.operation) + " counted " +
-           NumberOf("key", static_cast<uint64_t>(step.count)) + " at " +
-           MvccRevisionWords(look.at) + ", where the changes until then leave " +
-           std::to_string(live) + ".";
+    return Format(
+        "An answer has a wrong count.\n"
+        "{} counted {} at {}, where the changes until then leave {}.",
+        log_.Name(look.operation), NumberOf("key", static_cast<uint64_t>(step.count)),
+        MvccRevisionWords(look.at), live);
   });
 }
 

@@ -5,6 +5,7 @@
 
 #include "checkers/mvcc/mvcc_causes.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -105,12 +106,13 @@ class MvccSearch {
     const uint32_t witness = log_.Witness(revision_);
     const MvccWatch* const watch = hopeless ? keys_.WatchOfGap(revision_) : nullptr;
     Object({witness, watch == nullptr ? kNone : watch->operation}, [&] {
-      return "No request in the history can have made " + MvccRevisionWords(revision_) + ".\n" +
-             (known ? log_.Proof(MostTellingChange(made))
-                    : Capital(log_.Name(witness)) + " shows that the store reached it.") +
-             (watch == nullptr
-                  ? ""
-                  : " " + Capital(log_.Name(watch->operation)) + " passed it without an event.");
+      return Format(
+          "No request in the history can have made {}.\n{}{}", MvccRevisionWords(revision_),
+          known ? log_.Proof(MostTellingChange(made))
+                : Format("{} shows that the store reached it.", Capital(log_.Name(witness))),
+          watch == nullptr
+              ? ""
+              : Format(" {} passed it without an event.", Capital(log_.Name(watch->operation))));
     });
     return false;
   }

@@ -5,6 +5,7 @@
 #include "checkers/mvcc/mvcc.h"
 #include "checkers/shapes/forms.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 
@@ -42,7 +43,8 @@ std::string SilentMvccWatches(const History& history) {
     }
   }
   if (silent.empty()) return "";
-  return "no watch on " + Alternatives(silent) + " delivered an event, so those were not tested";
+  return Format("no watch on {} delivered an event, so those were not tested",
+                Alternatives(silent));
 }
 
 }  // namespace cleave

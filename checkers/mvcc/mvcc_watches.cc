@@ -5,6 +5,7 @@
 #include <set>
 
 #include "checkers/words.h"
+#include "harness/base/format.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -40,11 +41,12 @@ class MvccWatchJudge {
     if (!reported_.insert(name).second) return;
     log_.Report(name, kind, revision, {watch_.operation, one, other}, [&] {
       const MvccRange& range = watch_.range;
-      return "A watch" + OnNode(log_.findings().history(), watch_.operation) + " " + what + ".\n" +
-             log_.Name(watch_.operation) + " asked for the changes of " + log_.KeyText(range.key) +
-             (range.single ? "" : " up to " + log_.KeyText(range.end)) +
-             (watch_.from == 0 ? "" : " from " + MvccRevisionWords(watch_.from) + " on") + ". " +
-             Capital(why());
+      return Format("A watch{} {}.\n{} asked for the changes of {}{}{}. {}",
+                    OnNode(log_.findings().history(), watch_.operation), what,
+                    log_.Name(watch_.operation), log_.KeyText(range.key),
+                    range.single ? "" : Format(" up to {}", log_.KeyText(range.end)),
+                    watch_.from == 0 ? "" : Format(" from {} on", MvccRevisionWords(watch_.from)),
+                    Capital(why()));
     });
   }
 
@@ -61,11 +63,10 @@ class MvccWatchJudge {
       const MvccMessage& before = *passed_.back().second;
       Report("watch-progress-regressed", "progress went back", message.progress, before.operation,
              message.operation, "announced less progress than it had made", [&] {
-               return log_.Name(before.operation) +
-                      (before.events.empty() ? " announced " : " delivered ") +
-                      MvccRevisionWords(passed_.back().first) + ". After that, " +
-                      log_.Name(message.operation) + " announced " +
-                      MvccRevisionWords(message.progress) + ".";
+               return Format("{} {} {}. After that, {} announced {}.", log_.Name(before.operation),
+                             before.events.empty() ? "announced" : "delivered",
+                             MvccRevisionWords(passed_.back().first), log_.Name(message.operation),
+                             MvccRevisionWords(message.progress));
              });
     }
     if (promise_ == nullptr || message.progress > promise_->progress) promise_ = &message;
@@ -74,12 +75,14 @@ class MvccWatchJudge {
 
   void Take(const MvccEntry& event, const MvccMessage& message) {
     const uint32_t poll = message.operation;
-    const auto delivered = [&] { return log_.Name(poll) + " delivered " + log_.Words(event); };
+    const auto delivered = [&] {
+      return Format("{} delivered {}", log_.Name(poll), log_.Words(event));
+    };
     const auto report = [&](const char* name, const char* kind, uint32_t earlier,
                             const std::string& what, const std::string& before) {
       Report(name, kind, event.mod, poll, earlier, what, [&] {
         if (earlier == kNone) return delivered() + ".";
-        return log_.Name(earlier) + " " + before + ". After that, " + delivered() + ".";
+        return Format("{} {}. After that, {}.", log_.Name(earlier), before, delivered());
       });
     };
     // A watch that names no revision may begin before the one in its answer, as in etcd 3.5.30.
@@ -92,13 +95,13 @@ class MvccWatchJudge {
     jumped_ = true;
     if (!fresh) {
       report("watch-repeated-event", "repeated event", known->second, "delivered an event twice",
-             "delivered the event of " + MvccRevisionWords(event.mod));
+             Format("delivered the event of {}", MvccRevisionWords(event.mod)));
     } else if (event.mod < watch_.from) {
       report("watch-event-before-start", "event before start", kNone,
              "delivered an event from before its start", "");
     } else if (event.mod < last_) {
       report("watch-out-of-order", "events out of order", last_message_->operation,
-             "delivered events out of order", "delivered " + MvccRevisionWords(last_));
+             "delivered events out of order", Format("delivered {}", MvccRevisionWords(last_)));
     } else {
       jumped_ = false;
       if (!watch_.range.Has(event.key)) {
@@ -106,12 +109,12 @@ class MvccWatchJudge {
       } else if (promise_ != nullptr && event.mod <= promise_->progress) {
         report("watch-early-progress", "early progress", promise_->operation,
                "announced progress before it had delivered the events",
-               "announced that all events up to " + MvccRevisionWords(promise_->progress) +
-                   " had been delivered");
+               Format("announced that all events up to {} had been delivered",
+                      MvccRevisionWords(promise_->progress)));
       } else if (event.mod == last_ && last_message_ != &message && !watch_.unread) {
         report("watch-split-revision", "split revision", last_message_->operation,
                "split one revision into two messages",
-               "delivered a part of " + MvccRevisionWords(last_));
+               Format("delivered a part of {}", MvccRevisionWords(last_)));
       }
       last_ = event.mod;
       last_message_ = &message;
@@ -152,16 +155,17 @@ class MvccWatchJudge {
     const auto why = [&] {
       const MvccRequest* const compaction =
           log_.CompactionOf(revision, log_.findings().op(message.operation).ret);
-      const std::string hint = compaction == nullptr || message.asked
-                                   ? ""
-                                   : " Before that, " + log_.Name(compaction->operation) +
-                                         " had asked to compact at " +
-                                         MvccRevisionWords(compaction->at) +
-                                         ", but the watch did not end with an error.";
-      return log_.Proof(change) + " Without that event, " + log_.Name(message.operation) +
-             (message.events.empty() ? " announced that it had delivered everything up to "
-                                     : " delivered ") +
-             MvccRevisionWords(pass->first) + "." + hint;
+      const std::string hint =
+          compaction == nullptr || message.asked
+              ? ""
+              : Format(
+                    " Before that, {} had asked to compact at {}, but the watch did not end with "
+                    "an error.",
+                    log_.Name(compaction->operation), MvccRevisionWords(compaction->at));
+      return Format(
+          "{} Without that event, {} {} {}.{}", log_.Proof(change), log_.Name(message.operation),
+          message.events.empty() ? "announced that it had delivered everything up to" : "delivered",
+          MvccRevisionWords(pass->first), hint);
     };
     if (message.asked) {
       return Report("watch-early-progress", "early progress", revision, change.source,
@@ -172,7 +176,7 @@ class MvccWatchJudge {
     const bool tombstone = change.entry.deleted() && revision == watch_.from;
     Report(tombstone ? "watch-missed-delete" : "watch-missed-event",
            tombstone ? "missed delete" : "missed event", revision, change.source, message.operation,
-           "left out " + log_.Words(change.entry), why);
+           Format("left out {}", log_.Words(change.entry)), why);
   }
 
   using Passage = std::pair<int64_t, const MvccMessage*>;

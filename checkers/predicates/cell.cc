@@ -7,6 +7,7 @@
 #include "checkers/predicates/missing_writes.h"
 #include "checkers/predicates/row_log.h"
 #include "checkers/predicates/suspects.h"
+#include "harness/base/format.h"
 
 namespace cleave::predicates {
 namespace {
@@ -83,7 +84,9 @@ class CellObserver {
 
   /// `deleter` is the tag that ends the log, or kNobody.
   bool AddEnd(const LoggedRow& row, int deleter, bool deleted) {
-    const auto unwritten = [&] { return Fail("unwritten", "Nobody wrote " + RowWords(row) + "."); };
+    const auto unwritten = [&] {
+      return Fail("unwritten", Format("Nobody wrote {}.", RowWords(row)));
+    };
     if (!ParseRowLog(row.log, &tags_)) return unwritten();
     if (deleter != kNobody) tags_.push_back(deleter);
     const int last = AuthorOf(tags_.back());
@@ -95,7 +98,7 @@ class CellObserver {
       const char* what = EndsInDelete(first.tags) ? "There were two deletes of "
                          : deleted                ? "After its delete, the table still holds "
                                                   : "The table ends with two copies of ";
-      return Fail("duplicated", what + RowWords(row) + ".", {last, other},
+      return Fail("duplicated", Format("{}{}.", what, RowWords(row)), {last, other},
                   SuspectsOfTag(tags_.back()) | SuspectsOfTag(first.tags.back()));
     }
     cell_.lives.push_back({tags_, {}, true, row.values});
@@ -108,7 +111,7 @@ class CellObserver {
       for (const Life& other : std::span(cell_.lives).first(cell_.lives.size() - 1)) {
         if (other.last[kId] != row.values[kId]) continue;
         return Fail("duplicate-key",
-                    "The table ends with two rows of key " + to_string(row.values[kId]) + ".",
+                    Format("The table ends with two rows of key {}.", to_string(row.values[kId])),
                     {AuthorOf(other.tags.back()), AuthorOf(tags_.back())},
                     SuspectsOfTag(other.tags.back()) | SuspectsOfTag(tags_.back()));
       }
@@ -133,7 +136,7 @@ class CellObserver {
   bool ReadLog(int t, int i, const LoggedRow& row) {
     const Attempt& reader = cell_.attempts[t];
     const auto unwritten = [&] {
-      return Fail("unwritten", "$1 read " + RowWords(row) + ", which nobody wrote.", {t});
+      return Fail("unwritten", Format("$1 read {}, which nobody wrote.", RowWords(row)), {t});
     };
     if (!ParseRowLog(row.log, &tags_)) return unwritten();
     for (const int tag : tags_) {
@@ -141,7 +144,7 @@ class CellObserver {
       const int author = AuthorOf(tag), statement = tag % kTagsOfTransaction;
       if (author == kNobody) return unwritten();
       if (author == t && statement > i) {
-        return Fail("internal", "$1 read " + RowWords(row) + " before it wrote that.", {t});
+        return Fail("internal", Format("$1 read {} before it wrote that.", RowWords(row)), {t});
       }
       const int savepoint = cell_.attempts[author].UndoneTo(statement);
       if (author == t && savepoint != kNobody && savepoint == reader.UndoneTo(i)) {
@@ -149,7 +152,7 @@ class CellObserver {
         return true;
       }
       if (savepoint == kNobody && cell_.attempts[author].op->outcome != Outcome::kFail) continue;
-      return Fail("G1a", "$1 read " + RowWords(row) + ", but $2's write of it was rolled back.",
+      return Fail("G1a", Format("$1 read {}, but $2's write of it was rolled back.", RowWords(row)),
                   {t, author});
     }
     return true;
@@ -189,12 +192,12 @@ class CellObserver {
       return true;
     }
     const int t = AuthorOf(tag), i = tag % kTagsOfTransaction;
-    if (t == kNobody) return Fail("unwritten", "Nobody wrote the tag " + to_string(tag) + ".");
+    if (t == kNobody) return Fail("unwritten", Format("Nobody wrote the tag {}.", to_string(tag)));
     Attempt& writer = cell_.attempts[t];
     const Statement& statement = writer.program.statements[i];
     if (writer.op->outcome == Outcome::kFail || writer.UndoneTo(i) != kNobody) {
       return Fail("dirty-update",
-                  "$1's write " + to_string(tag) + " was rolled back, and survived.", {t});
+                  Format("$1's write {} was rolled back, and survived.", to_string(tag)), {t});
     }
     const bool deletes = statement.verb == Verb::kDelete;
     const bool fits = first ? statement.Inserts()
@@ -203,8 +206,9 @@ class CellObserver {
                                   (old.writer != t || old.statement < i);
     if (!fits) {
       return Fail("wrong-row",
-                  "$1's write " + to_string(tag) +
-                      " changed a row that did not match its predicate, or changed a row twice.",
+                  Format("$1's write {} changed a row that did not match its predicate, or changed "
+                         "a row twice.",
+                         to_string(tag)),
                   {t, old.writer}, SuspectsOf(statement));
     }
     writer.committed = true;
@@ -227,8 +231,8 @@ class CellObserver {
       }
       if (!life.complete || life.versions.back().values == life.last) continue;
       return Fail("wrong-values",
-                  "Row " + to_string(life.last[kId]) +
-                      " has other values than the writes in its log give it.",
+                  Format("Row {} has other values than the writes in its log give it.",
+                         to_string(life.last[kId])),
                   {life.versions.back().writer});
     }
     return true;
@@ -314,7 +318,7 @@ class CellObserver {
       const std::vector<int>& kept = x == kNobody ? tags_ : cell_.lives[x].tags;
       const auto instead = std::ranges::mismatch(kept, tags_).in1;
       return Fail("incompatible-order",
-                  "$1 read " + RowWords(row) + ", but its later versions lack a part of that.",
+                  Format("$1 read {}, but its later versions lack a part of that.", RowWords(row)),
                   {t, AuthorOf(tags_.back())}, instead == kept.end() ? 0 : SuspectsOfTag(*instead));
     }
     const Life& life = cell_.lives[x];
@@ -322,29 +326,31 @@ class CellObserver {
     const int own = OwnVersion(life, t, i), next = v < std::ssize(life.tags) ? v + 1 : kNobody;
     if (std::ranges::contains(seen_, x) || (own > 0 && own != v)) {
       return Fail("internal",
-                  "$1 read " + RowWords(row) +
-                      (own > 0 ? ", although it had written another version of that row."
-                               : ", and another version of that row in the same statement."),
+                  Format("$1 read {}{}", RowWords(row),
+                         own > 0 ? ", although it had written another version of that row."
+                                 : ", and another version of that row in the same statement."),
                   {t, cell_.Writer(x, next)}, SuspectsOfOldVersion(cell_, life, t, v, own));
     }
     seen_.push_back(x);
     if (!version.exists || version.values != row.values ||
         !cell_.StatementOf(t, i).where.Matches(row.values)) {
-      return Fail("wrong-values",
-                  "$1 read " + RowWords(row) +
-                      ", whose values differ from its log's, or do not match the predicate.",
-                  {t, version.writer});
+      return Fail(
+          "wrong-values",
+          Format("$1 read {}, whose values differ from its log's, or do not match the predicate.",
+                 RowWords(row)),
+          {t, version.writer});
     }
     if (own > 0) return true;
     if (AssignedOther(t, i, life, row.values[kValue])) {
-      return Fail("internal",
-                  "$1 set a row to a value that it had already, and then read another value: " +
-                      RowWords(row) + ".",
-                  {t, cell_.Writer(x, next)}, kAssigns);
+      return Fail(
+          "internal",
+          Format("$1 set a row to a value that it had already, and then read another value: {}.",
+                 RowWords(row)),
+          {t, cell_.Writer(x, next)}, kAssigns);
     }
     if (version.writer != kNobody && version.writer == cell_.Writer(x, next)) {
       return Fail("G1b",
-                  "$1 read " + RowWords(row) + ", which $2 changed again before it committed.",
+                  Format("$1 read {}, which $2 changed again before it committed.", RowWords(row)),
                   {t, version.writer});
     }
     AddFact(Fact::kReturned, t, i, x, {x, v, next});
@@ -361,13 +367,13 @@ class CellObserver {
       if (!life.complete || std::ranges::contains(seen_, x)) continue;
       if (const int own = OwnVersion(life, t, i); own > 0) {
         if (!life.versions[own].exists || !where.Matches(life.versions[own].values)) continue;
-        const std::string row = "row " + to_string(life.Id(own));
+        const std::string row = Format("row {}", to_string(life.Id(own)));
         if (!cell_.attempts[t].ok()) {
           flaw_ = TornCommit(cell_, t, i);
           return false;
         }
-        return Fail("internal", "$1 did not find " + row + ", which it had written itself.", {t},
-                    SuspectsOfOwnRow(cell_, life, own));
+        return Fail("internal", Format("$1 did not find {}, which it had written itself.", row),
+                    {t}, SuspectsOfOwnRow(cell_, life, own));
       }
       if (kind == Fact::kMissed) flaw_ = FindMissedRow(cell_, t, i, life);
       if (flaw_) return false;

@@ -7,6 +7,7 @@
 
 #include "checkers/predicates/suspects.h"
 #include "checkers/predicates/transcript.h"
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 
 namespace cleave::predicates {
@@ -115,33 +116,33 @@ int OtherVersion(const Dependency& edge) {
 
 std::string EdgeSentence(const Cell& cell, const Transcript& names, const Dependency& edge) {
   if (edge.fact == nullptr) {
-    return names.Name(edge.from) + " ended before " + names.Name(edge.to) + " began" +
-           (edge.type == Dependency::kProcess ? ", in the same session." : ".");
+    return Format("{} ended before {} began{}", names.Name(edge.from), names.Name(edge.to),
+                  edge.type == Dependency::kProcess ? ", in the same session." : ".");
   }
   const Fact& fact = *edge.fact;
   const Life& life = cell.lives[edge.run.life];
   const int v = OtherVersion(edge);
   const bool before = edge.type == Dependency::kRw;
   const std::string other = names.Name(life.versions[v].writer);
-  const std::string row = "row " + std::to_string(life.Id(before && v > 1 ? v - 1 : v));
+  const std::string row = Format("row {}", life.Id(before && v > 1 ? v - 1 : v));
   const std::string did = v == 1 ? " inserted" : life.versions[v].exists ? " updated" : " deleted";
   const std::string when = (before ? "before " : "after ") + other + did;
-  std::string text = names.Name(fact.reader) + "'s " +
-                     VerbWord(cell.StatementOf(fact.reader, fact.statement).verb);
+  std::string text = Format("{}'s {}", names.Name(fact.reader),
+                            VerbWord(cell.StatementOf(fact.reader, fact.statement).verb));
   switch (fact.kind) {
-    case Fact::kOverwrote: text += " changed " + row + " " + when + " it."; break;
-    case Fact::kReturned: text += " returned " + row + " as it was " + when + " it."; break;
+    case Fact::kOverwrote: text += Format(" changed {} {} it.", row, when); break;
+    case Fact::kReturned: text += Format(" returned {} as it was {} it.", row, when); break;
     case Fact::kLocked:
-      text += " locked " + row + " as it was " + when + " it" +
-              (before ? ", so " + other + " had to wait for its commit." : ".");
+      text += Format(" locked {} as it was {} it{}", row, when,
+                     before ? Format(", so {} had to wait for its commit.", other) : ".");
       break;
-    case Fact::kMissed: text += " did not find " + row + ", so it came " + when + " it."; break;
+    case Fact::kMissed: text += Format(" did not find {}, so it came {} it.", row, when); break;
     default:
-      text += std::string(" found its key ") + (fact.kind == Fact::kFree ? "free" : "taken") +
-              ", so it came " + when + " " + row + ".";
+      text += Format(" found its key {}, so it came {} {}.",
+                     fact.kind == Fact::kFree ? "free" : "taken", when, row);
   }
   if (fact.end_run - fact.first_run == 1) return text;
-  return text + " Any other version that would explain this closes a cycle, too.";
+  return Format("{} Any other version that would explain this closes a cycle, too.", text);
 }
 
 Json EdgeJson(const Cell& cell, const Transcript& names, const Dependency& edge) {
@@ -216,13 +217,13 @@ void AddSuspects(Features suspects, Anomaly* anomaly) {
   }
   if (suspects == 0 || anomaly->kind == kReusedKey) return;
   if (anomaly->kind.empty()) anomaly->kind = anomaly->name;
-  anomaly->kind += " with " + FeatureNames(suspects, " and ");
+  anomaly->kind += Format(" with {}", FeatureNames(suspects, " and "));
 }
 
 void CiteLastRead(const History& history, const Cell& cell, Anomaly* anomaly) {
   anomaly->operations.push_back(*cell.dump);
   anomaly->detail["labels"][std::to_string(history.operations()[*cell.dump].call)] =
-      "the last read of table " + std::to_string(cell.table->number);
+      Format("the last read of table {}", cell.table->number);
 }
 
 }  // namespace
@@ -261,11 +262,10 @@ Anomaly Explain(const History& history, const Cell& cell, const Refutation& refu
   }
   if (!refutation.cycle.empty()) return anomaly;
   const Fact& fact = *refutation.facts[0];
-  anomaly.explanation += "\nThe statement is " + transcript.Name(fact.reader) + "'s " +
-                         transcript.Brief(fact.reader, fact.statement) + ".";
+  anomaly.explanation += Format("\nThe statement is {}'s {}.", transcript.Name(fact.reader),
+                                transcript.Brief(fact.reader, fact.statement));
   if (fact.life == kNobody) return anomaly;
-  anomaly.explanation +=
-      " The row began as row " + std::to_string(cell.lives[fact.life].Id(1)) + ".";
+  anomaly.explanation += Format(" The row began as row {}.", cell.lives[fact.life].Id(1));
   return anomaly;
 }
 
@@ -276,7 +276,7 @@ Anomaly Explain(const History& history, const Cell& cell, const Flaw& flaw) {
   anomaly.explanation = flaw.sentence;
   AddSuspects(flaw.needs, &anomaly);
   for (size_t i = 0; i < flaw.transactions.size(); ++i) {
-    const size_t at = anomaly.explanation.find("$" + std::to_string(i + 1));
+    const size_t at = anomaly.explanation.find(Format("${}", i + 1));
     if (at != std::string::npos)
       anomaly.explanation.replace(at, 2, transcript.Name(flaw.transactions[i]));
   }

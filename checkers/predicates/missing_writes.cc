@@ -5,6 +5,7 @@
 
 #include "checkers/predicates/suspects.h"
 #include "checkers/predicates/transcript.h"
+#include "harness/base/format.h"
 
 namespace cleave::predicates {
 namespace {
@@ -34,7 +35,7 @@ class VanishedRows {
     }
     if (deleters.empty()) return false;
     if (existed && deleters.size() == 1) cell_.attempts[*deleters.begin()].committed = true;
-    versions_.insert(versions_.end(), later.begin(), later.end());
+    versions_.append_range(later);
     return true;
   }
 
@@ -110,8 +111,8 @@ bool MayBeTaken(const Cell& cell, int t, int i, int key) {
 Flaw FalseDuplicate(const Cell& cell, int t, int i) {
   const Statement& statement = cell.StatementOf(t, i);
   return {"false-duplicate",
-          std::string("$1's ") + VerbWord(statement.verb) + " found the key " +
-              to_string(KeyWantedBy(statement)) + " taken, but no committed row had had that key.",
+          Format("$1's {} found the key {} taken, but no committed row had had that key.",
+                 VerbWord(statement.verb), to_string(KeyWantedBy(statement))),
           {t},
           FeaturesOf({statement}) & (kIgnores | kCatches | kMerges | kMoves)};
 }
@@ -120,10 +121,10 @@ Flaw FalseDuplicate(const Cell& cell, int t, int i) {
 
 Flaw TornCommit(const Cell& cell, int t, int statement) {
   return {"torn-commit",
-          "$1 took effect only in part. Its commit got no answer, and one of its writes shows, but "
-          "its " +
-              std::string(VerbWord(cell.StatementOf(t, statement).verb)) + " with the tag " +
-              to_string(cell.attempts[t].Tag(statement)) + " is missing in a row.",
+          Format("$1 took effect only in part. Its commit got no answer, and one of its writes "
+                 "shows, but its {} with the tag {} is missing in a row.",
+                 VerbWord(cell.StatementOf(t, statement).verb),
+                 to_string(cell.attempts[t].Tag(statement))),
           {t}};
 }
 
@@ -133,7 +134,8 @@ std::optional<Flaw> FindMissingWrite(Cell* cell) {
     if (!cell->dump || life.complete) continue;
     const Version& last = life.versions.back();
     if (vanished.Explain(last.values, last.writer, last.statement, true)) continue;
-    return Flaw{"lost", "Row " + to_string(life.Id(1)) + " is gone, and nobody deleted it.", {}};
+    return Flaw{
+        "lost", Format("Row {} is gone, and nobody deleted it.", to_string(life.Id(1))), {}};
   }
   const std::set<int> hidden =
       cell->dump && !cell->closed ? HiddenInserts(*cell, &vanished) : std::set<int>();
@@ -154,12 +156,12 @@ std::optional<Flaw> FindMissingWrite(Cell* cell) {
                             (meets_rows && vanished.MayMatch(statement.where));
       if (count < 0 || found == count || (found < count && may_lack)) continue;
       if (found < count && !attempt.ok()) return TornCommit(*cell, t, i);
-      return Flaw{found < count ? "lost" : "wrong-count",
-                  "$1 committed, but its write " + to_string(attempt.Tag(i)) + " is in " +
-                      to_string(found) + " rows, and the server had reported " + to_string(count) +
-                      ".",
-                  {t},
-                  SuspectsOfLoss(*cell, t, i)};
+      return Flaw{
+          found < count ? "lost" : "wrong-count",
+          Format("$1 committed, but its write {} is in {} rows, and the server had reported {}.",
+                 to_string(attempt.Tag(i)), to_string(found), to_string(count)),
+          {t},
+          SuspectsOfLoss(*cell, t, i)};
     }
   }
   return std::nullopt;
@@ -208,16 +210,16 @@ std::optional<Flaw> FindMissedRow(const Cell& cell, int t, int statement, const 
     if (life.Id(v) == life.Id(v - 1) || mover == t) continue;
     if (move.call > op.ret || move.ret < op.call) continue;
     return Flaw{"missed-row",
-                sentence + ", while $2 changed its key from " + to_string(life.Id(v - 1)) + " to " +
-                    to_string(life.Id(v)) + ".",
+                Format("{}, while $2 changed its key from {} to {}.", sentence,
+                       to_string(life.Id(v - 1)), to_string(life.Id(v))),
                 {t, mover},
                 kMoves};
   }
   if (MayEvadeScan(cell, life, missing.where)) return std::nullopt;
   if (!cell.attempts[t].ok()) return TornCommit(cell, t, statement);
   return Flaw{"missed-row",
-              sentence + ": its " + VerbWord(missing.verb) + " did not find row " +
-                  to_string(life.Id(1)) + ".",
+              Format("{}: its {} did not find row {}.", sentence, VerbWord(missing.verb),
+                     to_string(life.Id(1))),
               {t},
               SuspectsOf(missing)};
 }

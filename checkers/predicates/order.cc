@@ -126,11 +126,11 @@ class MomentGraph {
 
   /// The version that a statement saw was committed before the moment `latest`, and was not yet
   /// replaced at the moment `earliest`. Either may be kNobody.
-  struct Sight {
+  struct Observation {
     int earliest, latest;
   };
 
-  Sight SightOf(const Fact& fact) const {
+  Observation ObservationOf(const Fact& fact) const {
     const int t = fact.reader;
     const Strength strength = level_.strength;
     const int own = strength == Strength::kStatement  ? Begin(t) + fact.statement
@@ -139,15 +139,16 @@ class MomentGraph {
     if (fact.kind == Fact::kLocked) return {Commit(t), Commit(t)};
     // A write may see newer rows than its transaction's selects do, but no older ones.
     if (!Counts(fact))
-      return strength == Strength::kSerial ? Sight{kNobody, kNobody} : Sight{own, Commit(t)};
+      return strength == Strength::kSerial ? Observation{kNobody, kNobody}
+                                           : Observation{own, Commit(t)};
     const bool snapshot = strength == Strength::kStatement ? IsPlainRead(fact) && !fact.shadowed
                                                            : strength >= Strength::kSnapshot;
-    return snapshot ? Sight{own, own} : Sight{kNobody, Commit(t)};
+    return snapshot ? Observation{own, own} : Observation{kNobody, Commit(t)};
   }
 
   void EachEdge(const Fact& fact, const Run& run, const auto& visit) const {
     const int t = fact.reader;
-    const auto [earliest, latest] = SightOf(fact);
+    const auto [earliest, latest] = ObservationOf(fact);
     const int before = cell_.Writer(run.life, run.first), after = cell_.Writer(run.life, run.end);
     const auto type = fact.kind == Fact::kOverwrote ? Dependency::kWw : Dependency::kWr;
     if (latest != kNobody && before != kNobody) {

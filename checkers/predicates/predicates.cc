@@ -12,6 +12,7 @@
 #include "checkers/predicates/transcript.h"
 #include "checkers/shapes/forms.h"
 #include "checkers/transactions/consistency_models.h"
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
 
@@ -40,7 +41,7 @@ Level LevelNamed(const std::string& name) {
   for (const auto& [known, level] : kLevels) {
     if (model != nullptr && std::string_view(model->name) == known) return level;
   }
-  throw std::invalid_argument("sql cannot judge " + name + ", only " + Join(LevelsOfSql()));
+  throw std::invalid_argument(Format("sql cannot judge {}, only {}", name, Join(LevelsOfSql())));
 }
 
 struct TableOperations {
@@ -50,8 +51,8 @@ struct TableOperations {
 
 [[noreturn]] void CannotRead(const History& history, uint32_t i, const std::string& why) {
   const Operation& op = history.operations()[i];
-  throw std::invalid_argument("this model cannot read the " + history.FunctionName(op.function) +
-                              " of event " + std::to_string(op.call) + ": " + why);
+  throw std::invalid_argument(Format("this model cannot read the {} of event {}: {}",
+                                     history.FunctionName(op.function), op.call, why));
 }
 
 std::map<int64_t, TableOperations> OperationsByTable(const History& history) {
@@ -163,9 +164,9 @@ std::optional<Flaw> FindFlaw(const ValueTable& values, Cell* cell, bool reads) {
     for (const LoggedRow& row : rows) {
       if (flaw || row.unreadable == kNoValue) continue;
       flaw = Flaw{"unreadable-row",
-                  (reader == kNobody ? "The table ends with the row " : "$1 read the row ") +
-                      values.ToShortText(row.unreadable) +
-                      ", but every row was written with three numbers and a log.",
+                  Format("{} {}, but every row was written with three numbers and a log.",
+                         reader == kNobody ? "The table ends with the row" : "$1 read the row",
+                         values.ToShortText(row.unreadable)),
                   {reader}};
     }
   };
@@ -225,8 +226,8 @@ class SqlJudge {
       try {
         JudgeCell(&cell);
       } catch (const std::invalid_argument& error) {
-        findings_.LeaveOut("cell " + std::to_string(place) + " of table " +
-                           std::to_string(table.number) + " cannot be judged: " + error.what());
+        findings_.LeaveOut(
+            Format("cell {} of table {} cannot be judged: {}", place, table.number, error.what()));
       }
       unread = unread || (!cell.dump && !cell.attempts.empty());
     }
@@ -293,11 +294,11 @@ class SqlJudge {
     if (!weaker_broken_.empty()) shown.data["not"] = Json::array({weaker_broken_});
     if (lacking_ != 0) {
       const std::string note =
-          "left out, because the server lacks them: " + FeatureNames(lacking_, ", ");
+          Format("left out, because the server lacks them: {}", FeatureNames(lacking_, ", "));
       shown.data["lint"].push_back({{"text", note}});
     }
-    shown.valid = Grouped(committed_) + " transactions committed on " + Grouped(tables_) +
-                  (tables_ == 1 ? " table" : " tables");
+    shown.valid = Format("{} transactions committed on {} {}", Grouped(committed_),
+                         Grouped(tables_), tables_ == 1 ? "table" : "tables");
     if (committed_ == 0) shown.unknown = "no transaction committed";
     if (unread_ > 0) {
       shown.unknown = "a table was not read at its end, so the order of its writes is unknown";

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "checkers/predicates/cell.h"
+#include "harness/base/format.h"
 
 namespace cleave::predicates {
 
@@ -26,8 +27,7 @@ inline bool BeginsWith(const std::vector<int>& whole, const std::vector<int>& pa
 }
 
 inline std::string RowWords(const LoggedRow& row) {
-  return "row " + std::to_string(row.values[kId]) + " with the log '" +
-         Shortened(std::string(row.log)) + "'";
+  return Format("row {} with the log '{}'", row.values[kId], Shortened(std::string(row.log)));
 }
 
 }  // namespace cleave::predicates

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "workloads/types/sql/sql_text.h"
 
@@ -56,7 +57,7 @@ Transcript::Transcript(const History& history, const Cell& cell, std::vector<int
 }
 
 std::string Transcript::Name(int attempt) const {
-  return "T" + std::to_string(std::ranges::find(attempts_, attempt) - attempts_.begin() + 1);
+  return Format("T{}", std::ranges::find(attempts_, attempt) - attempts_.begin() + 1);
 }
 
 std::string Transcript::Brief(int attempt, int index) const {
@@ -64,20 +65,20 @@ std::string Transcript::Brief(int attempt, int index) const {
   const Predicate& where = statement.where;
   std::string text = VerbWord(statement.verb);
   if (statement.verb > Verb::kMerge) return text;
-  text += std::string(" ") + kShownColumns[where.attribute] + " " + std::to_string(where.low);
-  if (where.high != where.low) text += "–" + std::to_string(where.high);
+  text += Format(" {} {}", kShownColumns[where.attribute], where.low);
+  if (where.high != where.low) text += Format("–{}", where.high);
   if (where.parity >= 0) text += where.parity == 0 ? ", even" : ", odd";
   if (statement.Updates() && !statement.Inserts()) {
-    text +=
-        std::string(": ") + kShownColumns[statement.sets] + " = " + std::to_string(statement.to);
+    text += Format(": {} = {}", kShownColumns[statement.sets], statement.to);
   }
   const auto& answers = cell_.attempts[attempt].answers;
   if (index >= std::ssize(answers)) return text;
   if (answers[index].count >= 0)
-    return text + " → " + WrittenWords(statement, answers[index].count);
+    return Format("{} → {}", text, WrittenWords(statement, answers[index].count));
   std::vector<std::string> ids;
   for (const LoggedRow& row : answers[index].rows) ids.push_back(std::to_string(row.values[kId]));
-  return text + " → " + (ids.empty() ? "no rows" : (ids.size() == 1 ? "id " : "ids ") + Join(ids));
+  return Format("{} → {}", text,
+                ids.empty() ? "no rows" : (ids.size() == 1 ? "id " : "ids ") + Join(ids));
 }
 
 std::string Transcript::Schema() const {
@@ -140,8 +141,7 @@ std::string Transcript::Result(const Sent& sent) const {
       rows.push_back(history_.values().ToShortText(unreadable));
       continue;
     }
-    rows.push_back("(" + std::to_string(values[kId]) + ", " + std::to_string(values[kGroup]) +
-                   ", " + std::to_string(values[kValue]) + ", '" + std::string(log) + "')");
+    rows.push_back(Format("({}, {}, {}, '{}')", values[kId], values[kGroup], values[kValue], log));
   }
   return wait + (rows.empty() ? "no rows" : Join(rows));
 }
@@ -153,15 +153,15 @@ std::string Transcript::Sql() const {
   for (const Sent& sent : sent_) {
     const Attempt& attempt = cell_.attempts[sent.attempt];
     const Statement& statement = attempt.program.statements[sent.statement];
-    const std::string session = "/* " + Name(sent.attempt) + " */ ", result = Result(sent);
+    const std::string session = Format("/* {} */ ", Name(sent.attempt)), result = Result(sent);
     if (sent.statement == 0 && !statement.Alone()) {
-      all += session + Join(text.Begin(table.isolation), "; ") + ";\n";
+      all += Format("{}{};\n", session, Join(text.Begin(table.isolation), "; "));
     }
-    all += session + Join(text.Of(statement, attempt.Tag(sent.statement)), "; ") + ";\n";
-    if (!result.empty()) all += std::string(session.size(), ' ') + "-- " + result + "\n";
+    all += Format("{}{};\n", session, Join(text.Of(statement, attempt.Tag(sent.statement)), "; "));
+    if (!result.empty()) all += Format("{}-- {}\n", std::string(session.size(), ' '), result);
     const bool caught = statement.verb == Verb::kCatch && table.dialect == Dialect::kPostgres &&
                         !attempt.answers.empty() && attempt.answers[sent.statement].count == 0;
-    if (caught) all += session + SqlText::kAfterCaught + ";\n";
+    if (caught) all += Format("{}{};\n", session, SqlText::kAfterCaught);
   }
   return all;
 }

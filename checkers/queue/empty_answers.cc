@@ -8,6 +8,7 @@
 #include "checkers/promise.h"
 #include "checkers/queue/passages.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -89,14 +90,15 @@ class EmptyAnswersOfKey {
       const Passage& stay = stays_[place];
       cited.insert(cited.end(), {stay.put, stay.take});
       inside.push_back(
-          findings_.Text(findings_.op(stay.put).input) + " was acknowledged at event " +
-          std::to_string(stay.put_ret) + ", and nothing can have taken it" +
-          (stay.take_call == kNever ? "" : " before event " + std::to_string(stay.take_call)));
+          Format("{} was acknowledged at event {}, and nothing can have taken it{}",
+                 findings_.Text(findings_.op(stay.put).input), stay.put_ret,
+                 stay.take_call == kNever ? "" : Format(" before event {}", stay.take_call)));
     }
     findings_.Report("not-empty", op.key, cited, [&] {
-      return Explained{"The queue" + findings_.Of(op.key) +
-                           " said that it was empty, but it was not.\n" + findings_.Name(answer) +
-                           " was " + CalledAt(op.call) + ". Element " + Listed(inside, "; ") + ".",
+      return Explained{Format("The queue{} said that it was empty, but it was not.\n"
+                              "{} was {}. Element {}.",
+                              findings_.Of(op.key), findings_.Name(answer), CalledAt(op.call),
+                              Listed(inside, "; ")),
                        {}};
     });
   }
@@ -133,7 +135,7 @@ Shown JudgeEmptyAnswers(Findings* findings) {
   for (size_t i = 0; i < keys.size(); ++i) {
     answers += EmptyAnswersOfKey(findings).Run(keys.Operations(i));
   }
-  return {"the queue was empty whenever it said so (" + NumberOf("time", answers) + ")", ""};
+  return {Format("the queue was empty whenever it said so ({})", NumberOf("time", answers)), ""};
 }
 
 }  // namespace cleave

@@ -9,6 +9,7 @@
 #include "checkers/lock/lock.h"
 #include "checkers/promise.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/faster_time.h"
@@ -72,17 +73,19 @@ class JobSweep {
       shown->unknown = "a job may still have come again when the test stopped waiting";
     }
     if (hurried_repeats_ > 0) {
-      shown->unknown = CountOf(hurried_repeats_, "job") +
-                       " ran again after a run in faster time, which may have outlasted its lease";
+      shown->unknown =
+          Format("{} ran again after a run in faster time, which may have outlasted its lease",
+                 CountOf(hurried_repeats_, "job"));
     }
     if (not_awaited > 0) {
-      shown->unknown = CountOf(not_awaited, "accepted job") +
-                       " had not run when the test stopped waiting for the workers";
+      shown->unknown = Format("{} had not run when the test stopped waiting for the workers",
+                              CountOf(not_awaited, "accepted job"));
     }
-    const std::string all = "all " + CountOf(accepted, "accepted job") + " ran";
-    valid->push_back(repeated_ == 0 ? all + ", each once"
-                                    : all + ", " + Grouped(repeated_) +
-                                          " of them more than once, as at-least-once allows");
+    const std::string all = Format("all {} ran", CountOf(accepted, "accepted job"));
+    valid->push_back(repeated_ == 0
+                         ? Format("{}, each once", all)
+                         : Format("{}, {} of them more than once, as at-least-once allows", all,
+                                  Grouped(repeated_)));
     return true;
   }
 
@@ -96,7 +99,7 @@ class JobSweep {
                         : NodesWithRoles({node}, history_.course().roles.get());
   }
   std::string RunOf(uint32_t run) const {
-    return NodeOf(run) + " ran it " + Findings::Event(findings_.Found(run));
+    return Format("{} ran it {}", NodeOf(run), Findings::Event(findings_.Found(run)));
   }
   /// No store has answered these operations, so the anomaly has its own words for its moment.
   Json DetailOf(ValueId job, uint32_t last, const std::string& moment) const {
@@ -124,16 +127,16 @@ class JobSweep {
     if (++job.runs != job.submitted + 1) return;
     const ValueId number = findings_.op(run).output;
     const auto explained = [&](const std::string& text) {
-      return Explained{"Job " + findings_.Text(number) + text,
-                       DetailOf(number, run, NodeOf(run) + " ran the job")};
+      return Explained{Format("Job {}{}", findings_.Text(number), text),
+                       DetailOf(number, run, Format("{} ran the job", NodeOf(run)))};
     };
     if (job.submitted == 0) {
       findings_.Report("unexpected", kNoKey, {job.enqueue, run}, [&] {
         const bool refused = job.enqueue != kNone;
-        return explained(std::string(" ran, although ") +
-                         (refused ? "it had been refused.\n" : "nobody had submitted it.\n") +
-                         RunOf(run) +
-                         (refused ? ", but " + findings_.Name(job.enqueue) + " had failed." : "."));
+        return explained(
+            Format(" ran, although {}{}{}",
+                   refused ? "it had been refused.\n" : "nobody had submitted it.\n", RunOf(run),
+                   refused ? Format(", but {} had failed.", findings_.Name(job.enqueue)) : "."));
       });
     } else if (AllowsDuplicates(findings_.options().consistency_models)) {
       ++repeated_;
@@ -141,8 +144,8 @@ class JobSweep {
       ++hurried_repeats_;
     } else {
       findings_.Report("ran-twice", kNoKey, {job.enqueue, before, run}, [&] {
-        return explained(" ran more often than it was submitted.\nFirst " + RunOf(before) +
-                         ", and then " + RunOf(run) + ".");
+        return explained(Format(" ran more often than it was submitted.\nFirst {}, and then {}.",
+                                RunOf(before), RunOf(run)));
       });
     }
   }
@@ -166,12 +169,14 @@ class JobSweep {
       const std::vector<FaultSpan>& faults = history_.course().faults;
       if (!faults.empty() && faults.back().healed.position < findings_.op(drain_).call)
         began = std::max(faults.back().healed.time, history_.times()[enqueue].ret);
-      const std::string time = began == kNoTime ? "" : " for " + faster_.Words(began, ended);
-      return Explained{"Job " + findings_.Text(number) + " was accepted, and never ran." +
-                           OtherReading(enqueue) + "\n" + Capital(findings_.Name(enqueue)) +
-                           " succeeded. After the last fault, the test waited for the workers" +
-                           time + ".",
-                       DetailOf(number, drain_, "the test gave up waiting for the job")};
+      const std::string time =
+          began == kNoTime ? "" : Format(" for {}", faster_.Words(began, ended));
+      return Explained{
+          Format("Job {} was accepted, and never ran.{}\n"
+                 "{} succeeded. After the last fault, the test waited for the workers{}.",
+                 findings_.Text(number), OtherReading(enqueue), Capital(findings_.Name(enqueue)),
+                 time),
+          DetailOf(number, drain_, "the test gave up waiting for the job")};
     });
   }
 
@@ -197,7 +202,8 @@ CheckResult CheckJobs(const History& history, const CheckOptions& options) {
     const bool has_jobs = sweep.Conclude(&shown, &valid);
     const uint64_t held = JudgeFinishedHoldings(findings);
     shown.data["held"] = held;
-    if (held > 0) valid.push_back(Grouped(held) + " times a lock was held, never by two at once");
+    if (held > 0)
+      valid.push_back(Format("{} times a lock was held, never by two at once", Grouped(held)));
     if (held == 0 && !has_jobs) shown.unknown = "no worker ran a job or held a lock";
     shown.valid = Join(valid, "; ");
     return shown;

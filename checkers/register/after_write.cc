@@ -8,6 +8,7 @@
 #include "checkers/findings.h"
 #include "checkers/register/register_ops.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -69,26 +70,29 @@ Explained ExplainAfterWrite(const Findings& f, uint32_t read, const WritesOfRegi
   const History& history = f.history();
   const std::string value = f.Text(f.op(read).output);
   const std::string returned =
-      "A read" + f.Of(f.op(read).key) + OnNode(history, read) + " returned " + value;
+      Format("A read{}{} returned {}", f.Of(f.op(read).key), OnNode(history, read), value);
   Json detail = {{"accused", Json::array({f.op(read).call})}};
-  if (why.kind == Breach::kUnwritten) return {returned + ", which nobody had written.", detail};
+  if (why.kind == Breach::kUnwritten)
+    return {Format("{}, which nobody had written.", returned), detail};
   if (why.kind != Breach::kReplaced) {
     const char* const what =
         why.kind == Breach::kFuture ? " was only called afterwards." : " had certainly failed.";
-    return {returned + ", but " + f.Name(why.source) + what, detail};
+    return {Format("{}, but {}{}", returned, f.Name(why.source), what), detail};
   }
   detail["missed"] = f.op(why.replacer).call;
   std::string wait;
   const std::string when = ReturnedHowLongAfter(history, why.replacer, read, &wait);
-  const std::string change = f.op(why.replacer).function == kDelete
-                                 ? "a delete"
-                                 : "a write of " + f.Text(WrittenToRegister(history, why.replacer));
-  const std::string older = why.source == kNone
-                                ? value + " is the initial value"
-                                : f.Name(why.source) + " had returned before that was called";
-  return {returned + ", " + when + " " + change + " had been acknowledged" +
-              OnNode(history, why.replacer) + "." + wait + "\n" + Capital(f.Name(read)) +
-              " was called after " + f.Name(why.replacer) + " had returned, and " + older + ".",
+  const std::string change =
+      f.op(why.replacer).function == kDelete
+          ? "a delete"
+          : Format("a write of {}", f.Text(WrittenToRegister(history, why.replacer)));
+  const std::string older =
+      why.source == kNone ? Format("{} is the initial value", value)
+                          : Format("{} had returned before that was called", f.Name(why.source));
+  return {Format("{}, {} {} had been acknowledged{}.{}\n"
+                 "{} was called after {} had returned, and {}.",
+                 returned, when, change, OnNode(history, why.replacer), wait, Capital(f.Name(read)),
+                 f.Name(why.replacer), older),
           detail};
 }
 
@@ -120,7 +124,7 @@ CheckResult CheckReadAfterWrite(const History& history, const CheckOptions& opti
                   [&] { return ExplainAfterWrite(*f, read, *why); });
       }
     }
-    return Shown{.valid = "none of " + NumberOf("read", reads) + " returned a replaced value",
+    return Shown{.valid = Format("none of {} returned a replaced value", NumberOf("read", reads)),
                  .unknown = reads == 0 ? "no read was ok, so nothing observed the store" : "",
                  .data = {{"keys", keys.size()}, {"reads", reads}}};
   });

@@ -8,6 +8,7 @@
 #include "checkers/findings.h"
 #include "checkers/history_end.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 #include "harness/history/convergence.h"
 #include "harness/history/verdict_words.h"
 #include "workloads/types/replaced_value.h"
@@ -43,8 +44,8 @@ class EventualRegister {
         why = f_.Name(write) + (failed ? " had certainly failed" : " was only called afterwards");
       }
       Report(name, {write, read.operation},
-             Capital(Where(read.operation)) + f_.Of(key_) + " returned " + f_.Text(value) +
-                 ", but " + why + ".");
+             Format("{}{} returned {}, but {}.", Capital(Where(read.operation)), f_.Of(key_),
+                    f_.Text(value), why));
     }
   }
 
@@ -55,9 +56,10 @@ class EventualRegister {
       if (f_.op(read).output == value) continue;
       if (caught_up) return HistoryEnd::ReportStall({read, last}, &f_);
       return Report("diverged", {read, last},
-                    "The replicas" + f_.Of(key_) + " did not converge.\nIn the end, " +
-                        Where(read) + " returned " + f_.Text(f_.op(read).output) + ", and " +
-                        Where(last) + " returned " + f_.Text(value) + ".");
+                    Format("The replicas{} did not converge.\n"
+                           "In the end, {} returned {}, and {} returned {}.",
+                           f_.Of(key_), Where(read), f_.Text(f_.op(read).output), Where(last),
+                           f_.Text(value)));
     }
     const bool any_wins = std::ranges::contains(f_.options().consistency_models, kConvergent);
     const auto found = FindReplacement(accesses_, value, IsInitial(value) ? value : kNoValue,
@@ -67,13 +69,13 @@ class EventualRegister {
     if (caught_up) return HistoryEnd::ReportStall({write, last}, &f_);
     const uint32_t read = found->read == nullptr ? kNone : found->read->operation;
     const bool deleted = f_.op(write).function == kDelete;
-    const std::string seen =
-        read == kNone ? "That is the initial value" : Capital(Where(read)) + " had seen that value";
+    const std::string seen = read == kNone ? "That is the initial value"
+                                           : Format("{} had seen that value", Capital(Where(read)));
     Report(deleted ? "resurrected" : "lost-write", {read == write ? kNone : read, write, last},
-           (deleted ? "A deleted value" + f_.Of(key_) + " came back"
-                    : "An acknowledged write" + f_.Of(key_) + " is lost") +
-               ": every replica ends with " + f_.Text(value) + ".\n" + seen + ", and then " +
-               Where(write) + " was acknowledged." + (read == kNone ? "" : kCausesOfReplacedValue));
+           Format("{}: every replica ends with {}.\n{}, and then {} was acknowledged.{}",
+                  deleted ? Format("A deleted value{} came back", f_.Of(key_))
+                          : Format("An acknowledged write{} is lost", f_.Of(key_)),
+                  f_.Text(value), seen, Where(write), read == kNone ? "" : kCausesOfReplacedValue));
   }
 
  private:
@@ -141,8 +143,8 @@ CheckResult CheckEventualRegister(const History& history, const CheckOptions& op
     }
     const auto [fewest, most] = std::ranges::minmax(replicas);
     if (end.has_phase() && fewest < most) shown.unknown = "some nodes did not return every key";
-    shown.valid = "the final reads of " + NumberOf("key", replicas.size()) + " agree on " +
-                  NumberOf("replica", most);
+    shown.valid = Format("the final reads of {} agree on {}", NumberOf("key", replicas.size()),
+                         NumberOf("replica", most));
     if (!std::ranges::contains(options.consistency_models, kConvergent)) {
       shown.valid += ", and show no replaced value";
     }

@@ -15,6 +15,7 @@
 #include "checkers/object/fast_paths.h"
 #include "checkers/object/object_words.h"
 #include "checkers/register/versioned_ops.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -105,13 +106,14 @@ class VersionedPath {
       const VersionedOp& o = ops_[i];
       if (op(i).crashed() || o.version == kNone || o.kind == Kind::kMismatch) continue;
       if (o.version > updates_) {
-        return Violation(Name(o.version) + " was never made, because there were only " +
-                             NumberOf("update", updates_) + ".",
+        return Violation(Format("{} was never made, because there were only {}.", Name(o.version),
+                                NumberOf("update", updates_)),
                          {i});
       }
       const uint32_t other =
           o.kind == Kind::kUpdate ? std::exchange(versions_[o.version].writer, i) : kNone;
-      if (other != kNone) return Violation(Name(o.version) + " was made twice.", {other, i});
+      if (other != kNone)
+        return Violation(Format("{} was made twice.", Name(o.version)), {other, i});
       if (!Learn(o.version, o.value, i)) return TwoValues(o.version, i);
       if (o.old != kNoValue && !Learn(o.version - 1, o.old, i)) return TwoValues(o.version - 1, i);
     }
@@ -168,7 +170,7 @@ class VersionedPath {
   }
 
   std::string Name(uint32_t v) const {
-    return "Version " + std::to_string(v) + " of the register" + words_.OfKey();
+    return Format("Version {} of the register{}", v, words_.OfKey());
   }
 
   /// The explanation is `what`, and then a line that lists the evidence.
@@ -209,23 +211,23 @@ class VersionedPath {
     std::vector<uint32_t> evidence = WithReasons(ops_[i].after);
     evidence.push_back(i);
     return Violation(
-        Name(ops_[i].version) + (ops_[i].kind == Kind::kRead ? " was read" : " was made") +
-            " after the register had reached version " + std::to_string(ops_[i].floor) + ".",
+        Format("{} {} after the register had reached version {}.", Name(ops_[i].version),
+               ops_[i].kind == Kind::kRead ? "was read" : "was made", ops_[i].floor),
         std::move(evidence));
   }
 
   FastResult NoVersionFits(uint32_t i) const {
     std::vector<uint32_t> evidence = WithReasons(i);
     if (ops_[i].at <= updates_) evidence.push_back(versions_[ops_[i].at].writer);
-    return Violation("No version that the register" + words_.OfKey() + " had meanwhile explains " +
-                         words_.Who(i) + AtEvent(op(i).ret) + ".",
+    return Violation(Format("No version that the register{} had meanwhile explains {}{}.",
+                            words_.OfKey(), words_.Who(i), AtEvent(op(i).ret)),
                      std::move(evidence));
   }
 
   FastResult NobodyMade(uint32_t v) const {
     std::vector<uint32_t> evidence = WithReasons(versions_[v].shown_by);
     evidence.push_back(versions_[v].source);
-    return Violation(Name(v) + " was reached, but no update can have made it.",
+    return Violation(Format("{} was reached, but no update can have made it.", Name(v)),
                      std::move(evidence));
   }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
 
@@ -42,8 +43,7 @@ std::string QuoteCommonestError(const History& history,
   for (const Json& part : error.is_array() ? error : Json::array({error})) {
     parts.push_back(part.is_string() ? part.get<std::string>() : DumpJson(part));
   }
-  return " (" + std::to_string(commonest.second) + " ended with \"" +
-         QuotedInVerdict(Join(parts, ": ")) + "\")";
+  return Format(" ({} ended with \"{}\")", commonest.second, QuotedInVerdict(Join(parts, ": ")));
 }
 
 }  // namespace cleave

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "checkers/run/service_times.h"
+#include "harness/base/format.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
 
@@ -54,8 +55,8 @@ std::string HardlyServed(const History& history, size_t faults) {
   }
   if (down <= (faults == 1 ? kHarmlessDowntimeOfOneFault : kHarmlessDowntime)) return "";
   if (static_cast<double>(down) <= kMostDowntime * static_cast<double>(end - begin)) return "";
-  return "the store served nothing for " + Duration(down * kDowntimeTick) + " of " +
-         Duration((end - begin) * kDowntimeTick);
+  return Format("the store served nothing for {} of {}", Duration(down * kDowntimeTick),
+                Duration((end - begin) * kDowntimeTick));
 }
 
 }  // namespace cleave

@@ -7,6 +7,7 @@
 
 #include "checkers/run/failover_losses.h"
 #include "checkers/run/key_outages.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/run_course.h"
@@ -15,7 +16,7 @@
 namespace cleave {
 namespace {
 
-constexpr int64_t kLatestSight = 3'000'000'000;  // the longest pause of the leader watch
+constexpr int64_t kLatestObservation = 3'000'000'000;  // the longest pause of the leader watch
 constexpr int64_t kLongestAftermath = 30'000'000'000;  // of a fault that is healed
 
 using FailoversByTime = std::map<int64_t, Failover>;
@@ -58,11 +59,11 @@ FailoversByTime BeginningsOfFailovers(const std::vector<FaultSpan>& spans, const
     const Leaders::Change old = std::exchange(known->second.first, now);
     int64_t& since = known->second.second;
     const FaultSpan* cause = CauseOfChange(spans, old, since, now.time);
-    const int64_t begin = cause != nullptr
-                              ? cause->asked.time
-                              : std::max(old.time, writes.LastBefore(now.time - kLatestSight));
+    const int64_t begin =
+        cause != nullptr ? cause->asked.time
+                         : std::max(old.time, writes.LastBefore(now.time - kLatestObservation));
     Failover& failover = found[begin];
-    since = std::max(begin + 1, now.time - kLatestSight);
+    since = std::max(begin + 1, now.time - kLatestObservation);
     // One fault may depose the leaders of several groups. The slowest one stays.
     failover.group = now.group;
     failover.from = old.node;
@@ -107,7 +108,8 @@ void AddCauses(const std::vector<FaultSpan>& spans, FailoversByTime* found) {
     if (failover.cause.empty()) failover.cause = Join(names[begin]);
     if (!failover.cause.empty()) last = &failover;
     const bool near = last != nullptr && last->healed + kLongestAftermath > failover.changed;
-    if (failover.cause.empty()) failover.cause = near ? "after " + last->cause : "no fault";
+    if (failover.cause.empty())
+      failover.cause = near ? Format("after {}", last->cause) : "no fault";
     if (failover.healed == 0) failover.healed = failover.changed;
   }
 }
@@ -129,12 +131,12 @@ void MarkEntangled(std::vector<Failover>* all) {
       if (!failover.to.empty() && next.begin < failover.changed) failover.isolated = false;
     }
     if (failover.to.empty() || failover.planned) continue;
-    for (size_t j = i; j-- > 0 && (*all)[j].healed + kLatestSight > failover.changed;) {
+    for (size_t j = i; j-- > 0 && (*all)[j].healed + kLatestObservation > failover.changed;) {
       const Failover& earlier = (*all)[j];
       if (!MayHaveCaused(earlier, failover)) continue;
       failover.isolated = false;
       if (failover.cause.contains(earlier.cause)) continue;
-      failover.cause = earlier.cause + " or " + failover.cause;
+      failover.cause = Format("{} or {}", earlier.cause, failover.cause);
     }
   }
 }

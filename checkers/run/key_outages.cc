@@ -23,7 +23,7 @@ struct FailedRequest {
   uint16_t node;
 };
 
-struct KeyCourse {
+struct KeyProgress {
   std::vector<FailedRequest> failed;  // in the order of their calls
   std::vector<int64_t> served;
 };
@@ -102,7 +102,7 @@ class KeyOutageSearch {
 
  private:
   /// Takes the failed requests from `next` on that belong to one outage.
-  DownKey Follow(ValueId key, const KeyCourse& course, size_t* next) const {
+  DownKey Follow(ValueId key, const KeyProgress& course, size_t* next) const {
     const Times first = course.failed[*next].times;
     const auto service = std::ranges::upper_bound(course.served, first.call);
     const int64_t back = service == course.served.end() ? INT64_MAX : *service;
@@ -145,7 +145,7 @@ class KeyOutageSearch {
   }
   bool Healed(int64_t from, int64_t until) const { return HasTimeWithin(healings_, from, until); }
 
-  std::unordered_map<ValueId, KeyCourse> keys_;  // only those with a failed request
+  std::unordered_map<ValueId, KeyProgress> keys_;  // only those with a failed request
   std::vector<std::vector<int64_t>> served_by_;  // each node
   std::vector<int64_t> healings_;
   int64_t last_call_ = INT64_MIN;

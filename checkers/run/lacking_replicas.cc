@@ -4,7 +4,7 @@
 #include <set>
 
 #include "checkers/run/final_table.h"
-#include "harness/base/words.h"
+#include "harness/base/format.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/run_course.h"
 #include "harness/history/settled_reads.h"
@@ -30,13 +30,14 @@ CheckResult ResultOfDifferences(const History& history, DataForm form,
   const ReplicaEnd &one = *all.front().lacks, &other = *all.front().shows;
   Anomaly anomaly;
   anomaly.name = "diverged";
-  anomaly.explanation = "The replicas on " + one.node + " and " + other.node +
-                        " never came to agree.\nThe last read on " + one.node + " returned " +
-                        TextOfLastRead(history, form, one) + ", and the last read on " +
-                        other.node + " returned " + TextOfLastRead(history, form, other) + ".";
+  anomaly.explanation = Format(
+      "The replicas on {} and {} never came to agree.\n"
+      "The last read on {} returned {}, and the last read on {} returned {}.",
+      one.node, other.node, one.node, TextOfLastRead(history, form, one), other.node,
+      TextOfLastRead(history, form, other));
   anomaly.operations = {other.read, one.read};
   anomaly.detail = {{"nodes", Json::array({one.node, other.node})}};
-  const std::string reason = "diverged: " + CountOf(all.size(), "key");
+  const std::string reason = Format("diverged: {}", CountOf(all.size(), "key"));
   return {"read-back", Verdict::kInvalid, reason, {std::move(anomaly)}, all.size(), nullptr};
 }
 
@@ -59,26 +60,30 @@ CheckResult ResultOfLackedWrites(const History& history, DataForm form,
   const ValueId key = KeyOfToken(history, first.key);
   Anomaly anomaly;
   anomaly.name = "diverged";
-  anomaly.explanation =
-      first.lacks->node + " lacks the write of " + what +
-      (key == kNull ? "" : " to key " + values.ToShortText(key)) + ", unlike " + first.shows->node +
-      ".\nIts last read began " + HowLongAfter(history, change.operation, first.lacks->read) +
-      " the write was acknowledged, and returned " + TextOfLastRead(history, form, *first.lacks) +
-      ". The last read on " + first.shows->node + " returned " +
-      TextOfLastRead(history, form, *first.shows) + ".";
+  anomaly.explanation = Format(
+      "{} lacks the write of {}{}, unlike {}.\n"
+      "Its last read began {} the write was acknowledged, and returned {}. The last read on {} "
+      "returned {}.",
+      first.lacks->node, what, key == kNull ? "" : Format(" to key {}", values.ToShortText(key)),
+      first.shows->node, HowLongAfter(history, change.operation, first.lacks->read),
+      TextOfLastRead(history, form, *first.lacks), first.shows->node,
+      TextOfLastRead(history, form, *first.shows));
   anomaly.operations = {change.operation, first.shows->read, first.lacks->read};
   anomaly.detail = {{"written-keys", 0},
                     {"nodes", nodes},
                     {kLatestLostWrite, history.operations()[writes.rbegin()->first].call}};
-  const std::string reason = "diverged: " + Grouped(writes.size()) + " of the acknowledged writes";
+  const std::string reason =
+      Format("diverged: {} of the acknowledged writes", Grouped(writes.size()));
   return {"read-back", Verdict::kInvalid, reason, {std::move(anomaly)}, writes.size(), nullptr};
 }
 
 CheckResult ResultOfEarlyReads(const LackedWrite& one) {
-  const Unchecked gap = {CheckEnding::kUnfinished, "whether the replicas come to agree",
-                         "the last reads on " + one.lacks->node + " and " + one.shows->node +
-                             " differ, but the recovery time was not over"};
-  return {"read-back", Verdict::kUnknown, "not checked: " + gap.Words(), {}, 0, nullptr, {gap}};
+  const Unchecked gap = {
+      CheckEnding::kUnfinished, "whether the replicas come to agree",
+      Format("the last reads on {} and {} differ, but the recovery time was not over",
+             one.lacks->node, one.shows->node)};
+  return {"read-back", Verdict::kUnknown, Format("not checked: {}", gap.Words()), {}, 0, nullptr,
+          {gap}};
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include "checkers/run/lag_looks.h"
 #include "checkers/run/run_checkers.h"
+#include "harness/base/format.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
 
@@ -61,10 +62,11 @@ int64_t NamedLag(const LagBounds& lag) {
 /// Narrow bounds become one time, unless that would be less than `least`.
 std::string LagWords(const LagBounds& lag, int64_t least = 0) {
   const auto [low, high] = lag;
-  if (high == kNoLagBound) return low == 0 ? "not measured" : "at least " + Duration(low);
+  if (high == kNoLagBound) return low == 0 ? "not measured" : Format("at least {}", Duration(low));
   const int64_t named = NamedLag(lag);
   if (low == high || (least <= named && named < high)) return Duration(named);
-  return low == 0 ? "at most " + Duration(high) : Duration(low) + " to " + Duration(high);
+  return low == 0 ? Format("at most {}", Duration(high))
+                  : Format("{} to {}", Duration(low), Duration(high));
 }
 
 }  // namespace
@@ -119,10 +121,10 @@ CheckResult MeasureLag(const History& history, std::string_view type, int64_t li
   if (typical.second != kNoLagBound) longest.second = std::max(longest.second, typical.second);
   const bool endless = EndsWithoutAgreement(history);
   if (endless) longest.second = kNoLagBound;
-  result.reason = "until a write shows on every node: typically " + LagWords(typical) +
-                  ", longest " +
-                  (endless ? "without a bound, because the replicas never agreed"
-                           : LagWords(longest, NamedLag(typical)));
+  result.reason =
+      Format("until a write shows on every node: typically {}, longest {}", LagWords(typical),
+             endless ? "without a bound, because the replicas never agreed"
+                     : LagWords(longest, NamedLag(typical)));
   result.data["calm"] = {{"typical-ms", LagInMs(typical)}, {"longest-ms", LagInMs(longest)}};
   std::pair<LagBounds, std::string> slowest;
   for (const LagOfFault& fault : std::span(faults).subspan(1)) {
@@ -132,21 +134,22 @@ CheckResult MeasureLag(const History& history, std::string_view type, int64_t li
     slowest = std::max(slowest, {lag, fault.fault});
   }
   if (faults.size() > 1)
-    result.reason += "; after " + slowest.second + ": " + LagWords(slowest.first);
+    result.reason += Format("; after {}: {}", slowest.second, LagWords(slowest.first));
 
   if (limit > 0) result.data["limit-ms"] = static_cast<double>(limit) / 1e6;
   if (limit > 0 && worst.age > limit) {
     const bool deletes = history.operations()[worst.write].function == kDelete;
-    const std::string words = "A read" + OnNode(history, worst.read) + " still missed a " +
-                              (deletes ? "delete" : "write") + " after " + Duration(worst.age) +
-                              (during_faults ? "" : " without a fault") +
-                              ", and --max-lag allows " + Duration(limit) + ".";
+    const std::string words =
+        Format("A read{} still missed a {} after {}{}, and --max-lag allows {}.",
+               OnNode(history, worst.read), deletes ? "delete" : "write", Duration(worst.age),
+               during_faults ? "" : " without a fault", Duration(limit));
     result.verdict = Verdict::kInvalid;
     result.anomalies = {{"max-lag", words, {worst.write, worst.read}, kNoKey, Json::object()}};
     result.anomaly_count = 1;
   } else if (limit > 0 && during_faults) {
-    result.reason = "no read missed a write that was older than " + Duration(limit) +
-                    ", also during faults; the oldest was " + Duration(worst.age);
+    result.reason = Format(
+        "no read missed a write that was older than {}, also during faults; the oldest was {}",
+        Duration(limit), Duration(worst.age));
   } else if (limit > 0 && longest.second > limit) {
     result.verdict = Verdict::kUnknown;
     result.reason += "; the reads do not tell whether that is within --max-lag";

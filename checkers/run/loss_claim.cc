@@ -6,6 +6,7 @@
 #include <unordered_map>
 #include <unordered_set>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/faults/fault_spans.h"
@@ -16,7 +17,7 @@
 namespace cleave {
 namespace {
 
-struct FinalSight {
+struct FinalObservation {
   uint32_t read;
   ValueId value;
   int64_t token;
@@ -25,58 +26,63 @@ struct FinalSight {
 /// What the final reads show of one missing write.
 struct ReplicasOfKey {
   std::set<std::string> lacking;    // empty: the history names no nodes
-  std::optional<FinalSight> other;  // the last read of a replica that showed something else
+  std::optional<FinalObservation> other;  // the last read of a replica that showed something else
   bool diverged = false;            // the audit has gone from that replica to one that lacks it
 };
 
-/// `sights` are the final reads of the key, in their order.
-ReplicasOfKey ReplicasOfSights(const History& history, const FinalReplicas& replicas,
-                               const std::vector<FinalSight>& sights) {
-  const auto call = [&](const FinalSight& sight) { return history.operations()[sight.read].call; };
-  const auto misses = [&](const FinalSight& sight) { return sight.token == sights.back().token; };
-  std::map<std::string, FinalSight> last;
-  for (const FinalSight& sight : sights) {
-    const std::string& node = replicas.NodeOf(history, sight.read);
-    if (!node.empty()) last[node] = sight;
+/// `observations` are the final reads of the key, in their order.
+ReplicasOfKey ReplicasOfObservations(const History& history, const FinalReplicas& replicas,
+                                     const std::vector<FinalObservation>& observations) {
+  const auto call = [&](const FinalObservation& observation) {
+    return history.operations()[observation.read].call;
+  };
+  const auto misses = [&](const FinalObservation& observation) {
+    return observation.token == observations.back().token;
+  };
+  std::map<std::string, FinalObservation> last;
+  for (const FinalObservation& observation : observations) {
+    const std::string& node = replicas.NodeOf(history, observation.read);
+    if (!node.empty()) last[node] = observation;
   }
   // The audit stops at a miss, before it has confirmed who led. It has asked the leader first.
-  const auto first_miss = std::find_if_not(sights.rbegin(), sights.rend(), misses).base();
-  const bool unconfirmed = replicas.NodeOf(history, sights.back().read).empty();
+  const auto first_miss =
+      std::find_if_not(observations.rbegin(), observations.rend(), misses).base();
+  const bool unconfirmed = replicas.NodeOf(history, observations.back().read).empty();
   if (unconfirmed && replicas.HandoverBetween(0, call(*first_miss)))
-    last[history.node_names()[history.nodes()[first_miss->read]]] = sights.back();
+    last[history.node_names()[history.nodes()[first_miss->read]]] = observations.back();
   last.erase("");
   ReplicasOfKey found;
-  for (const auto& [node, sight] : last) {
-    if (misses(sight)) {
+  for (const auto& [node, observation] : last) {
+    if (misses(observation)) {
       found.lacking.insert(node);
-    } else if (!found.other || found.other->read < sight.read) {
-      found.other = sight;
+    } else if (!found.other || found.other->read < observation.read) {
+      found.other = observation;
     }
   }
   // Without a handover, a deposed leader may have shown a write that it has dropped since.
   found.diverged = found.other && !found.lacking.empty() &&
-                   replicas.HandoverBetween(call(*found.other), call(sights.back()));
+                   replicas.HandoverBetween(call(*found.other), call(observations.back()));
   return found;
 }
 
 std::vector<ReplicasOfKey> ReplicasOfWrites(const History& history, const FinalReplicas& replicas,
                                             DataForm data,
                                             const std::vector<MissingWrite>& missing) {
-  std::unordered_map<int64_t, std::vector<FinalSight>> sights;
-  for (const MissingWrite& one : missing) sights[one.key];
+  std::unordered_map<int64_t, std::vector<FinalObservation>> observations;
+  for (const MissingWrite& one : missing) observations[one.key];
   const auto ops = history.operations();
   const auto begin = std::ranges::upper_bound(ops, FinalPhase(history), {}, &Operation::call);
   for (auto i = static_cast<uint32_t>(begin - ops.begin()); i < ops.size(); ++i) {
     EachAccess(data, history, ops[i], [&](const KeyAccess<HistoryView>& access) {
-      if (access.use != KeyUse::kRead || !sights.contains(access.key)) return;
-      sights[access.key].push_back({i, access.value.id(), TokenOf(access.value)});
+      if (access.use != KeyUse::kRead || !observations.contains(access.key)) return;
+      observations[access.key].push_back({i, access.value.id(), TokenOf(access.value)});
     });
   }
   std::vector<ReplicasOfKey> all;
   all.reserve(missing.size());
   for (const MissingWrite& one : missing) {
-    const std::vector<FinalSight>& own = sights[one.key];
-    all.push_back(own.empty() ? ReplicasOfKey() : ReplicasOfSights(history, replicas, own));
+    const std::vector<FinalObservation>& own = observations[one.key];
+    all.push_back(own.empty() ? ReplicasOfKey() : ReplicasOfObservations(history, replicas, own));
   }
   return all;
 }
@@ -91,25 +97,25 @@ std::string ExplainMissingWrite(const History& history, const FinalReplicas& rep
   constexpr const char* kEndings[] = {"without it", "with an older value", "in a state without it"};
   constexpr const char* kWrites[] = {"a write to it", "the write", "it"};
   const ValueTable& values = history.values();
-  std::string what = "key " + values.ToShortText(KeyOfToken(history, missing.key));
+  std::string what = Format("key {}", values.ToShortText(KeyOfToken(history, missing.key)));
   if (form != LossForm::kAbsent)
-    what = "the write of " + values.ToShortText(missing.value) + " to " + what;
+    what = Format("the write of {} to {}", values.ToShortText(missing.value), what);
   const std::string nodes = Join({seen.lacking.begin(), seen.lacking.end()});
   const std::string other = seen.other ? replicas.NodeOf(history, seen.other->read) : "";
   const bool part = seen.diverged || IsPartOfStore(seen.lacking, replicas);
   std::string text = part ? nodes + (seen.lacking.size() == 1 ? " lacks " : " lack ") + what
-                          : "The store lost " + what;
-  if (seen.diverged) text += ", unlike " + other;
+                          : Format("The store lost {}", what);
+  if (seen.diverged) text += Format(", unlike {}", other);
   if (part && !seen.other) text += ", and no other node was read";
   text += ".\n" + (part                          ? nodes
                    : SettledReads(history).any() ? "Every node that still answered"
                                                  : "Every node");
-  text += std::string(" ended ") + kEndings[static_cast<size_t>(form)] + ", the last read " +
-          HowLongAfter(history, missing.write, missing.read) + " " +
-          kWrites[static_cast<size_t>(form)] + " was acknowledged.";
+  text += Format(
+      " ended {}, the last read {} {} was acknowledged.", kEndings[static_cast<size_t>(form)],
+      HowLongAfter(history, missing.write, missing.read), kWrites[static_cast<size_t>(form)]);
   if (seen.other) {
-    text += " Before that, the last read on " + other + " had returned " +
-            values.ToShortText(seen.other->value) + ".";
+    text += Format(" Before that, the last read on {} had returned {}.", other,
+                   values.ToShortText(seen.other->value));
   } else if (seen.lacking.size() > 1 && !replicas.leader.empty() && replicas.handovers.empty()) {
     text += " The followers may have passed these reads on to their leader.";
   }

@@ -6,6 +6,7 @@
 #include "checkers/history_end.h"
 #include "checkers/run/final_table.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 #include "harness/history/settled_reads.h"
 
 namespace cleave {
@@ -85,11 +86,11 @@ std::optional<Anomaly> FinalTable::ReplacedValue(ValueId initial) const {
     if (ops[read].function != kRead || std::ranges::any_of(key.ends, keeps)) continue;
     const uint32_t write = missed(key.ends.front()).front().operation;
     const Operation &lost = ops[write], &seen = ops[read];
-    const std::string explanation =
-        "The store lost " + ProcessOf(history_, lost) + history_.Describe(write) +
-        ", which it had acknowledged" + AtEvent(lost.ret) +
-        ". Once it had recovered, the last reads of the key showed an older value, e.g. " +
-        ProcessOf(history_, seen) + history_.Describe(read) + AtEvent(seen.ret) + ".";
+    const std::string explanation = Format(
+        "The store lost {}{}, which it had acknowledged{}. Once it had recovered, the last reads "
+        "of the key showed an older value, e.g. {}{}{}.",
+        ProcessOf(history_, lost), history_.Describe(write), AtEvent(lost.ret),
+        ProcessOf(history_, seen), history_.Describe(read), AtEvent(seen.ret));
     return Anomaly{"lost-write", explanation, {write, read}, lost.key, {}};
   }
   return std::nullopt;

@@ -2,6 +2,7 @@
 #include <set>
 
 #include "checkers/run/run_checkers.h"
+#include "harness/base/format.h"
 #include "harness/history/torn_value.h"
 #include "harness/history/verdict_words.h"
 
@@ -41,18 +42,19 @@ std::optional<CheckResult> FindTornValues(const History& history) {
     const bool first_here = nodes.insert(history.nodes()[i]).second;
     if (++result.anomaly_count > kMostTornShown && !first_here) continue;
     const std::string key =
-        op.key == kNoKey ? "" : " of key " + values.ToShortText(history.keys()[op.key]);
+        op.key == kNoKey ? "" : Format(" of key {}", values.ToShortText(history.keys()[op.key]));
     Anomaly& anomaly = result.anomalies.emplace_back();
     anomaly.name = kTornValue;
     anomaly.operations = {i};
-    anomaly.explanation = "The store returned a value" + key +
-                          " that nobody wrote whole: " + std::string(values.AsText(parts)) +
-                          ".\nA write must replace all of a value or none of it.";
+    anomaly.explanation = Format(
+        "The store returned a value{} that nobody wrote whole: {}.\n"
+        "A write must replace all of a value or none of it.",
+        key, values.AsText(parts));
   }
   if (result.anomaly_count == 0) return std::nullopt;
   result.checker = "whole-values";
   result.verdict = Verdict::kInvalid;
-  result.reason = "operations that saw a torn value: " + Grouped(result.anomaly_count);
+  result.reason = Format("operations that saw a torn value: {}", Grouped(result.anomaly_count));
   return result;
 }
 

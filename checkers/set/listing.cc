@@ -10,6 +10,7 @@
 #include "checkers/findings.h"
 #include "checkers/register/after_write.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/history/verdict_words.h"
 
@@ -133,7 +134,7 @@ class ListedFolder {
   void ReportEndless(uint32_t listing, const std::string& why) {
     const KeyId key = f_.op(listing).key;
     f_.Report("endless-listing", key, {listing}, [&] {
-      return Explained{"The pages" + f_.Of(key) + " had no end: " + why + ".",
+      return Explained{Format("The pages{} had no end: {}.", f_.Of(key), why),
                        {{"accused", Json::array({f_.op(listing).call})}}};
     });
   }
@@ -144,17 +145,18 @@ class ListedFolder {
     f_.Report(name, key, {why.source, why.replacer, listing}, [&] {
       const History& history = f_.history();
       const bool lacks = why.replacer != kNone && f_.op(why.replacer).function == kAdd;
-      std::string text = "A listing" + f_.Of(key) + OnNode(history, listing) +
-                         (lacks ? " lacked object " : " had object ") + f_.Text(object) + remark;
+      std::string text = Format("A listing{}{} {} {}{}", f_.Of(key), OnNode(history, listing),
+                                lacks ? "lacked object" : "had object", f_.Text(object), remark);
       Json detail = {{"element", f_.values().ToShortJson(object)},
                      {"accused", Json::array({f_.op(listing).call})}};
       if (why.replacer != kNone) {
         detail["missed"] = f_.op(why.replacer).call;
-        text += ", although it began " + HowLongAfter(history, why.replacer, listing) + " its " +
-                (lacks ? "add" : "removal") + " had been acknowledged" +
-                OnNode(history, why.replacer) + ".\n" + Capital(f_.Name(listing)) +
-                " was called after " + f_.Name(why.replacer) + " had returned, and nothing had " +
-                (lacks ? "removed" : "added") + " the object since";
+        text += Format(
+            ", although it began {} its {} had been acknowledged{}.\n"
+            "{} was called after {} had returned, and nothing had {} the object since",
+            HowLongAfter(history, why.replacer, listing), lacks ? "add" : "removal",
+            OnNode(history, why.replacer), Capital(f_.Name(listing)), f_.Name(why.replacer),
+            lacks ? "removed" : "added");
       }
       return Explained{text + ".", detail};
     });
@@ -191,9 +193,10 @@ CheckResult CheckListing(const History& history, const CheckOptions& options) {
       for (const uint32_t listing : listings) folder.Judge(listing);
       judged += listings.size();
     }
-    return Shown{.valid = "none of " + NumberOf("listing", judged) + " missed an earlier change",
-                 .unknown = judged == 0 ? "no listing was ok, so nothing observed the store" : "",
-                 .data = {{"keys", keys.size()}, {"listings", judged}}};
+    return Shown{
+        .valid = Format("none of {} missed an earlier change", NumberOf("listing", judged)),
+        .unknown = judged == 0 ? "no listing was ok, so nothing observed the store" : "",
+        .data = {{"keys", keys.size()}, {"listings", judged}}};
   });
 }
 

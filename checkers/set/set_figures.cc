@@ -3,6 +3,7 @@
 
 #include "checkers/promise.h"
 #include "checkers/run/percentiles.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 
@@ -34,11 +35,11 @@ Shown ShownOfSets(const Findings& findings, SetFigures f) {
                         : "no element was known and then read, so there was nothing to judge";
   }
   shown.valid =
-      "all " + std::to_string(f.stable) +
-      " elements that were known and then read again are there, " +
-      (f.allowed_stale == 0 ? "in every read"
-                            : "at the end; some read missed " + std::to_string(f.allowed_stale) +
-                                  " of them, as the promise allows");
+      Format("all {} elements that were known and then read again are there, {}", f.stable,
+             f.allowed_stale == 0
+                 ? "in every read"
+                 : Format("at the end; some read missed {} of them, as the promise allows",
+                          f.allowed_stale));
   return shown;
 }
 

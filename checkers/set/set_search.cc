@@ -13,6 +13,7 @@
 #include "checkers/no_index.h"
 #include "checkers/object/fast_columns.h"
 #include "checkers/object/guided_searches.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -73,7 +74,7 @@ class LazySet {
     order_.push_back(i);
   }
   void Step(uint64_t steps, uint32_t i) const {
-    budget_.Step(steps, [&] { return "near event " + std::to_string(op(i).call); });
+    budget_.Step(steps, [&] { return Format("near event {}", op(i).call); });
   }
 
   /// Needs `last_shown`, and sets the fields behind it.

@@ -8,6 +8,7 @@
 #include "checkers/object/model.h"
 #include "checkers/shapes/signatures.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 #include "harness/history/reading/history_editor.h"
 
 namespace cleave {
@@ -15,10 +16,9 @@ namespace {
 
 std::string UnreadValueWords(const History& history, const Operation& op, bool answer,
                              const ValueShape& shape) {
-  return "this model cannot read the value " +
-         history.values().ToShortText(answer ? op.output : op.input) + " of " +
-         ProcessOf(history, op) + history.FunctionName(op.function) +
-         AtEvent(answer ? op.ret : op.call) + "; it expects " + shape.words;
+  return Format("this model cannot read the value {} of {}{}{}; it expects {}",
+                history.values().ToShortText(answer ? op.output : op.input), ProcessOf(history, op),
+                history.FunctionName(op.function), AtEvent(answer ? op.ret : op.call), shape.words);
 }
 
 bool AnyModelKnows(std::string_view function) {
@@ -38,8 +38,8 @@ std::string UnreadFunctionWords(const History& history, uint32_t operation,
   }
   const std::string words = UnknownFunctionWords(history, operation, Listed(known, ", "));
   if (AnyModelKnows(history.FunctionName(history.operations()[operation].function))) return words;
-  return words + "; if it is a fault, " +
-         (history.has_origins() ? "remove it" : "give its events the process \"nemesis\"");
+  return Format("{}; if it is a fault, {}", words,
+                history.has_origins() ? "remove it" : "give its events the process \"nemesis\"");
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "checkers/final_reads.h"
 #include "checkers/streaming/log_history.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -132,11 +133,12 @@ class ConsumerGroup {
 
   void Twice(const LogMessage& m, uint32_t first, uint32_t second) {
     findings_.Report("consumed-twice", log_.keys[m.key].independent, {first, second}, [&] {
-      const std::string how = first == second ? " polled it twice, and has committed."
-                                              : " and " + findings_.Name(second) +
-                                                    " both polled it, and both have committed.";
+      const std::string how =
+          first == second
+              ? " polled it twice, and has committed."
+              : Format(" and {} both polled it, and both have committed.", findings_.Name(second));
       return Explained{
-          "The group consumed " + log_.Text(m) + " twice.\n" + findings_.Name(first) + how,
+          Format("The group consumed {} twice.\n{}{}", log_.Text(m), findings_.Name(first), how),
           log_.Detail(m)};
     });
   }
@@ -146,10 +148,11 @@ class ConsumerGroup {
     findings_.Report(
         "never-consumed", log_.keys[m.key].independent, {m.send, consumer_[gap.next]}, [&] {
           return Explained{
-              "The group passed over " + NumberOf("message", gap.count) + ", beginning with " +
-                  log_.Text(m) + ".\nNo member polled it and committed, but " +
-                  findings_.Name(consumer_[gap.next]) + " consumed " +
-                  findings_.Text(log_.messages[gap.next].value) + ", which comes after it.",
+              Format("The group passed over {}, beginning with {}.\n"
+                     "No member polled it and committed, but {} consumed {}, which comes after it.",
+                     NumberOf("message", gap.count), log_.Text(m),
+                     findings_.Name(consumer_[gap.next]),
+                     findings_.Text(log_.messages[gap.next].value)),
               log_.Detail(m)};
         });
     findings_.CountMore("never-consumed", gap.count - 1);

@@ -6,6 +6,7 @@
 #include "checkers/final_reads.h"
 #include "checkers/streaming/log_history.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -25,8 +26,8 @@ class Seeks {
     std::string undecided;
     for (const auto& [reader, wait] : waits_) {
       if (JudgeEnd(*wait.first, *wait.second)) continue;
-      undecided = findings_.Name(wait.second->operation) +
-                  " lacks the end of its log, but the replica had no time to catch up";
+      undecided = Format("{} lacks the end of its log, but the replica had no time to catch up",
+                         findings_.Name(wait.second->operation));
     }
     ReportLacking();
     return undecided;
@@ -55,9 +56,9 @@ class Seeks {
     return findings_.Name(poll) + OnNode(findings_.history(), poll);
   }
   std::string Proof(const LogPlace& place) const {
-    return "Offset " + std::to_string(place.offset) + " holds " +
-           findings_.Text(log_.messages[place.message].value) + " according to " +
-           findings_.Name(place.operation);
+    return Format("Offset {} holds {} according to {}", place.offset,
+                  findings_.Text(log_.messages[place.message].value),
+                  findings_.Name(place.operation));
   }
 
   void Judge(const LogSeek& poll) {
@@ -104,10 +105,10 @@ class Seeks {
       const bool first = records.empty();
       if (ordered && (first ? offset < poll.from : offset <= records.back().first)) {
         ordered = false;
-        const std::string text = Poll(poll.operation) + " returned offset " +
-                                 std::to_string(offset) + findings_.Of(op.key) +
-                                 (first ? ", but asked for those from " : " after offset ") +
-                                 std::to_string(first ? poll.from : records.back().first) + ".";
+        const std::string text =
+            Format("{} returned offset {}{}{} {}.", Poll(poll.operation), offset,
+                   findings_.Of(op.key), first ? ", but asked for those from" : " after offset",
+                   first ? poll.from : records.back().first);
         findings_.Report(first ? "nonmonotonic-poll" : "int-nonmonotonic-poll", op.key,
                          {poll.operation}, [&] {
                            return Explained{text, {{"offset", offset}}};
@@ -123,9 +124,9 @@ class Seeks {
     const KeyId key = log_.keys[poll.key].independent;
     const char* name = inside ? "int-poll-skip" : "poll-skip";
     findings_.Report(name, key, {place.operation, poll.operation}, [&] {
-      return Explained{"A poll" + findings_.Of(key) + " skipped a record.\n" + Proof(place) +
-                           ", but " + Poll(poll.operation) + " asked from offset " +
-                           std::to_string(poll.from) + " and passed over it.",
+      return Explained{Format("A poll{} skipped a record.\n"
+                              "{}, but {} asked from offset {} and passed over it.",
+                              findings_.Of(key), Proof(place), Poll(poll.operation), poll.from),
                        {{"offset", place.offset}}};
     });
   }
@@ -183,18 +184,18 @@ class Seeks {
     const KeyId key = log_.keys[place.key].independent;
     const uint32_t kept = kept_[place.message];
     findings_.Report(name, key, {place.operation, lack.poll, kept}, [&] {
-      const std::string log = "At the end the log" + findings_.Of(key);
+      const std::string log = Format("At the end the log{}", findings_.Of(key));
       const std::string records = NumberOf("record", count);
       const std::string what = kept == kNone
-                                   ? log + " has lost " + records
-                                   : log + OnNode(findings_.history(), lack.poll) + " lacks " +
-                                         records + " that another replica has";
-      return Explained{what + ".\n" + Proof(place) + ", but " + Poll(lack.poll) + " lacks it" +
-                           (kept == kNone ? ", and no final poll" : ", while " + Poll(kept)) +
-                           " returned it.",
-                       {{"offset", place.offset},
-                        {"count", count},
-                        {"value", values_.ToShortJson(log_.messages[place.message].value)}}};
+                                   ? Format("{} has lost {}", log, records)
+                                   : Format("{}{} lacks {} that another replica has", log,
+                                            OnNode(findings_.history(), lack.poll), records);
+      return Explained{
+          Format("{}.\n{}, but {} lacks it{} returned it.", what, Proof(place), Poll(lack.poll),
+                 kept == kNone ? ", and no final poll" : Format(", while {}", Poll(kept))),
+          {{"offset", place.offset},
+           {"count", count},
+           {"value", values_.ToShortJson(log_.messages[place.message].value)}}};
     });
     findings_.CountMore(name, count - 1);
     for (size_t i = 1; i < count; ++i) findings_.NoteUnlisted(name, {&all[i].place->operation, 1});

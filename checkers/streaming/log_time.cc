@@ -6,6 +6,7 @@
 #include "checkers/promise.h"
 #include "checkers/streaming/log_history.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 #include "harness/history/reading/consumer_fields.h"
 
 namespace cleave {
@@ -20,10 +21,10 @@ uint32_t FirstProof(const LogMessage& m, const Findings& findings) {
 
 void PolledBeforeSent(const LogHistory& log, const LogMessage& m, Findings* findings) {
   findings->Report("future-read", log.keys[m.key].independent, {m.shown, m.send}, [&] {
-    return Explained{"A poll returned " + log.Text(m) + " before anybody had sent it.\n" +
-                         findings->Name(m.shown) + " returned it, and " + findings->Who(m.send) +
-                         " only called its send afterwards" + AtEvent(findings->op(m.send).call) +
-                         ".",
+    return Explained{Format("A poll returned {} before anybody had sent it.\n"
+                            "{} returned it, and {} only called its send afterwards{}.",
+                            log.Text(m), findings->Name(m.shown), findings->Who(m.send),
+                            AtEvent(findings->op(m.send).call)),
                      log.Detail(m)};
   });
 }
@@ -37,13 +38,14 @@ void SentTooLate(const LogHistory& log, const LogMessage& m, const LogMessage& o
   findings->Report(
       "reordered-send", log.keys[m.key].independent, {m.send, shown, older.send, proof}, [&] {
         const std::string other = findings->Text(older.value);
-        return Explained{"Message " + log.Text(m) + " lies before " + other +
-                             ", although it was sent when " + other + " was in the log already.\n" +
-                             findings->Name(proof) + " had returned " + other + " when " +
-                             findings->Who(m.send) + " called its send" +
-                             AtEvent(findings->op(m.send).call) +
-                             ". A linearizable log would have given it a higher offset.",
-                         log.Detail(m)};
+        return Explained{
+            Format(
+                "Message {} lies before {}, although it was sent when {} was in the log already.\n"
+                "{} had returned {} when {} called its send{}. A linearizable log would have given "
+                "it a higher offset.",
+                log.Text(m), other, other, findings->Name(proof), other, findings->Who(m.send),
+                AtEvent(findings->op(m.send).call)),
+            log.Detail(m)};
       });
 }
 
@@ -71,8 +73,9 @@ class FinalConsumers {
         if (!StandsBefore(*consumer, m)) continue;
         if (consumer->empty.empty()) {
           if (!undecided.empty()) continue;
-          undecided = "no final poll returned " + log_.Text(m) + ", but " +
-                      findings_.Who(consumer->assign) + " was still getting messages at the end";
+          undecided =
+              Format("no final poll returned {}, but {} was still getting messages at the end",
+                     log_.Text(m), findings_.Who(consumer->assign));
           continue;
         }
         const bool due = findings_.op(m.proof).ret < findings_.op(consumer->empty.back()).call;
@@ -82,8 +85,8 @@ class FinalConsumers {
           break;
         }
         if (!undecided.empty()) continue;
-        undecided = findings_.Name(consumer->empty.back()) + " lacks " + log_.Text(m) +
-                    ", but the consumer had no time to catch up";
+        undecided = Format("{} lacks {}, but the consumer had no time to catch up",
+                           findings_.Name(consumer->empty.back()), log_.Text(m));
       }
     }
     return undecided;
@@ -163,15 +166,15 @@ class FinalConsumers {
     const uint32_t last = consumer.empty.back();
     findings_.Report(
         "lost-write", log_.keys[m.key].independent, {m.send, consumer.assign, last}, [&] {
-          return Explained{"Message " + log_.Text(m) +
-                               (m.proof == m.send ? " was acknowledged" : " was committed") +
-                               ", but the final polls never returned it.\n" + log_.Committed(m) +
-                               ". " + Capital(findings_.Who(last)) +
-                               " was assigned the log afterwards" +
-                               AtEvent(findings_.op(consumer.assign).ret) + ", and ended with " +
-                               NumberOf("empty poll", consumer.empty.size()) +
-                               AtEvent(findings_.op(last).ret) + ".",
-                           log_.Detail(m)};
+          return Explained{
+              Format("Message {} {}, but the final polls never returned it.\n"
+                     "{}. {} was assigned the log afterwards{}, and ended with {}{}.",
+                     log_.Text(m), m.proof == m.send ? "was acknowledged" : "was committed",
+                     log_.Committed(m), Capital(findings_.Who(last)),
+                     AtEvent(findings_.op(consumer.assign).ret),
+                     NumberOf("empty poll", consumer.empty.size()),
+                     AtEvent(findings_.op(last).ret)),
+              log_.Detail(m)};
         });
   }
 
@@ -222,11 +225,11 @@ std::string WhyUnseen(const LogHistory& log, const Findings& findings) {
   for (const LogMessage& m : log.messages) {
     if (m.polled != kNone || m.proof == kNone || m.lost) continue;
     if (findings.op(m.send).call > final_phase) continue;
-    return "no poll returned " + log.Text(m) +
-           (m.proof == m.send ? ", which was acknowledged" : ", whose transaction had committed") +
-           AtEvent(findings.Found(m.proof)) + ", so it may be lost" +
-           (final_phase == kNever ? "; end the test with polls that read every log to its end"
-                                  : "");
+    return Format(
+        "no poll returned {}{}{}, so it may be lost{}", log.Text(m),
+        m.proof == m.send ? ", which was acknowledged" : ", whose transaction had committed",
+        AtEvent(findings.Found(m.proof)),
+        final_phase == kNever ? "; end the test with polls that read every log to its end" : "");
   }
   return "";
 }

@@ -6,6 +6,7 @@
 #include "checkers/streaming/log_history.h"
 #include "checkers/transactions/strong_components.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -29,10 +30,10 @@ void FindLossesWithoutOffset(const LogOperation& o, LogHistory* log, Findings* f
     m.lost = true;
     findings->Report(
         "lost-write", log->keys[m.key].independent, {m.send, o.proof, next.polled}, [&] {
-          return Explained{"Nobody ever polled the committed message " + log->Text(m) + ".\n" +
-                               log->Committed(m) + ", and " + findings->Name(next.polled) +
-                               " returned " + findings->Text(next.value) +
-                               ", which was sent to that log later.",
+          return Explained{Format("Nobody ever polled the committed message {}.\n"
+                                  "{}, and {} returned {}, which was sent to that log later.",
+                                  log->Text(m), log->Committed(m), findings->Name(next.polled),
+                                  findings->Text(next.value)),
                            log->Detail(m)};
         });
   }
@@ -60,12 +61,12 @@ void FindTear(const LogOperation& o, const LogHistory& log, Findings* findings) 
                         : op.outcome == Outcome::kOk ? " was acknowledged"
                         : failed                     ? " was to abort"
                                                      : " has an unknown outcome";
-    return Explained{"Only a part of a transaction is visible: " + std::to_string(seen) +
-                         " of its " + std::to_string(sent) + " messages.\n" +
-                         findings->Name(o.operation) + ended + ". " +
-                         Capital(findings->Name(visible->polled)) + " returned its " +
-                         log.Text(*visible) + ", but its " + log.Text(*missing) + " is missing.",
-                     {{"sent", sent}, {"visible", seen}}};
+    return Explained{
+        Format("Only a part of a transaction is visible: {} of its {} messages.\n"
+               "{}{}. {} returned its {}, but its {} is missing.",
+               seen, sent, findings->Name(o.operation), ended,
+               Capital(findings->Name(visible->polled)), log.Text(*visible), log.Text(*missing)),
+        {{"sent", sent}, {"visible", seen}}};
   });
 }
 
@@ -166,8 +167,8 @@ class PollGraph {
       cited.push_back(edge.poller == kNone ? m.shown : OperationOf(edge.poller));
       if (cited.size() == kMostStepsTold + 1) steps += "The chain goes on like that. ";
       if (cited.size() <= kMostStepsTold) {
-        steps += Capital(findings_.Name(m.send)) + " sent " + log_.Text(m) + ", which " +
-                 findings_.Name(cited.back()) + " polled. ";
+        steps += Format("{} sent {}, which {} polled. ", Capital(findings_.Name(m.send)),
+                        log_.Text(m), findings_.Name(cited.back()));
       }
       if (edge.poller == kNone || edge.poller == start) break;
     }

@@ -6,6 +6,7 @@
 #include "checkers/final_reads.h"
 #include "checkers/promise.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 #include "harness/history/convergence.h"
 #include "harness/history/verdict_words.h"
 
@@ -69,7 +70,7 @@ void Sightings::Unwritten(uint32_t read, uint32_t write, const std::string& what
                                      : CanPrecede(write, read) ? " wrote another value."
                                                                : " was called only afterwards.");
     }
-    return Explained{"A read shows " + what + ", which nobody had written.\n" + why, {}};
+    return Explained{Format("A read shows {}, which nobody had written.\n{}", what, why), {}};
   });
 }
 
@@ -116,11 +117,11 @@ void Sightings::Report(const Fate& fate, uint32_t proof, bool lost) {
     const std::string what = words_(fate.source, fate.part);
     const std::string known = proof == fate.first_shown ? "read" : "acknowledged";
     const std::string when = HowLongAfter(findings_.history(), proof, read);
-    return Explained{(lost ? "The store lost " + what + ", which had been " + known + "."
-                           : "A read lacks " + what + ", " + when + " it had been " + known + ".") +
-                         "\n" + findings_.Name(read) + " was called " + when + " " +
-                         findings_.Name(proof) + " had returned" +
-                         (lost ? ". Neither this read nor a later one shows it." : "."),
+    return Explained{Format("{}\n{} was called {} {} had returned{}",
+                            lost ? Format("The store lost {}, which had been {}.", what, known)
+                                 : Format("A read lacks {}, {} it had been {}.", what, when, known),
+                            findings_.Name(read), when, findings_.Name(proof),
+                            lost ? ". Neither this read nor a later one shows it." : "."),
                      {}};
   });
 }

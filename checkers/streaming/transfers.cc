@@ -11,6 +11,7 @@
 #include "checkers/promise.h"
 #include "checkers/streaming/small_checkers.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 #include "harness/history/convergence.h"
 #include "harness/history/settled_reads.h"
 #include "harness/history/verdict_words.h"
@@ -165,14 +166,14 @@ class Ledger {
     const Json name = is_number ? Json(id) : values().ToShortJson(static_cast<ValueId>(id));
     findings_.Report("wrong-balance", key, cited, [&] {
       return Explained{
-          "A read of the bank" + findings_.Of(key) + OnNode(findings_.history(), read) + " shows " +
-              std::to_string(shown) + " in account " + DumpJson(name) +
-              ", but the transfers leave at " + (shown < limit ? "least " : "most ") +
-              std::to_string(limit) + " there.\n" + findings_.Name(earlier.read) + " showed " +
-              std::to_string(earlier.shown) + ", and " + findings_.Name(read) + " showed " +
-              std::to_string(shown) + ". The transfers between them cannot explain that, " +
-              "whichever of the concurrent or unanswered ones took effect." +
-              (cut ? " Only the last of them are listed." : ""),
+          Format("A read of the bank{}{} shows {} in account {}, but the transfers leave at {} {} "
+                 "there.\n"
+                 "{} showed {}, and {} showed {}. The transfers between them cannot explain that, "
+                 "whichever of the concurrent or unanswered ones took effect.{}",
+                 findings_.Of(key), OnNode(findings_.history(), read), shown, DumpJson(name),
+                 shown < limit ? "least" : "most", limit, findings_.Name(earlier.read),
+                 earlier.shown, findings_.Name(read), shown,
+                 cut ? " Only the last of them are listed." : ""),
           {{"account", name}, {"balance", shown}, {"limit", limit}}};
     });
   }
@@ -242,9 +243,9 @@ Shown AccountForTransfers(Findings* findings) {
     const std::string doubt = "no settled final reads show whether the transfers took effect";
     return {doubt, late.in_vain ? doubt : ""};
   }
-  return {std::string(strict ? "the" : "the final") + " balances follow from " +
-              NumberOf("acknowledged transfer", acknowledged) +
-              (unknown == 0 ? "" : ", give or take " + std::to_string(unknown) + " unanswered"),
+  return {Format("{} balances follow from {}{}", strict ? "the" : "the final",
+                 NumberOf("acknowledged transfer", acknowledged),
+                 unknown == 0 ? "" : Format(", give or take {} unanswered", unknown)),
           ""};
 }
 

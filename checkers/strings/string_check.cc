@@ -6,6 +6,7 @@
 #include "checkers/fewest_that.h"
 #include "checkers/object/object_words.h"
 #include "checkers/strings/string_search.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -74,7 +75,7 @@ StringCheck::Indices StringCheck::WritesNear(const Indices& gets) const {
 }
 
 bool StringCheck::Impossible(Indices some, const Indices& more, const SearchBounds& bounds) const {
-  some.insert(some.end(), more.begin(), more.end());
+  some.append_range(more);
   std::sort(some.begin(), some.end());
   std::vector<StringOp> ops = {key_.ops()[0]};
   for (const uint32_t i : some) ops.push_back(key_.ops()[i]);
@@ -133,10 +134,10 @@ FastResult StringCheck::Explain(const SearchBounds& bounds) {
   std::sort(sources.begin(), sources.end());
 
   Indices cited = sources;
-  cited.insert(cited.end(), gets_.begin(), gets_.end());
+  cited.append_range(gets_);
   missed = FewestThat([&](const Indices& writes) { return Impossible(cited, writes, attempt); },
                       missed, bounds.budget);
-  cited.insert(cited.end(), missed.begin(), missed.end());
+  cited.append_range(missed);
   for (uint32_t& i : cited) i = ops[i].source;
   return FastViolation("non-linearizable", Words(sources, missed), std::move(cited));
 }
@@ -151,18 +152,20 @@ std::string StringCheck::Words(const Indices& sources, const Indices& missed) co
       const StringOp& listed = key_.ops()[i];
       const ModelOp& op = object_.ops[listed.source];
       text += (text.empty() ? "" : "; ") + words.Who(listed.source) +
-              (listed.kind == StringOp::Kind::kGet ? " returned " + words.Value(op.output) : "") +
+              (listed.kind == StringOp::Kind::kGet ? Format(" returned {}", words.Value(op.output))
+                                                   : "") +
               AtEvents(op.call, op.ret);
     }
     return text + ".";
   };
   const size_t count = gets_.size() + sources.size() + missed.size();
-  std::string text = count == 1 ? "A get" + words.OfKey() + " returned a string that nobody wrote."
-                                : "No order of these " + std::to_string(count) + " operations" +
-                                      words.OfKey() + " explains what they returned.";
+  std::string text = count == 1
+                         ? Format("A get{} returned a string that nobody wrote.", words.OfKey())
+                         : Format("No order of these {} operations{} explains what they returned.",
+                                  count, words.OfKey());
   text += "\n" + Capital(list(gets_));
-  if (!missed.empty()) text += " That misses " + list(missed);
-  if (!sources.empty()) text += " These writes fit the text: " + list(sources);
+  if (!missed.empty()) text += Format(" That misses {}", list(missed));
+  if (!sources.empty()) text += Format(" These writes fit the text: {}", list(sources));
   return text;
 }
 

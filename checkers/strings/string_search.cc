@@ -217,7 +217,7 @@ void StringSearch::GoBack(const Choice& choice) {
 std::vector<uint32_t> StringSearch::Order() const {
   std::vector<uint32_t> order, block;
   const auto end_block = [&] {
-    order.insert(order.end(), block.begin(), block.end());
+    order.append_range(block);
     block.clear();
   };
   for (const Step& step : trail_) {

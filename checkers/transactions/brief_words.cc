@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "checkers/words.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 
@@ -26,7 +27,7 @@ std::string FoldedList(const ValueTable& values, ValueId list, size_t place) {
 
 std::string BriefNameOf(const TransactionColumns& columns, uint32_t transaction) {
   const Operation& op = columns.OperationOf(transaction);
-  return ProcessOf(columns.history, op) + "transaction" + AtEvent(op.call);
+  return Format("{}transaction{}", ProcessOf(columns.history, op), AtEvent(op.call));
 }
 
 Json BriefOnKey(const TransactionColumns& columns, std::span<const uint32_t> transactions,
@@ -39,8 +40,8 @@ Json BriefOnKey(const TransactionColumns& columns, std::span<const uint32_t> tra
     for (const MicroOp& m : columns.MopsOf(t)) {
       if (m.key != key) continue;
       text += text.empty() ? "" : ", ";
-      text += m.write ? "append " + name + " " + values.ToShortText(m.value)
-                      : "read " + name + " = " + FoldedList(values, m.value, place);
+      text += m.write ? Format("append {} {}", name, values.ToShortText(m.value))
+                      : Format("read {} = {}", name, FoldedList(values, m.value, place));
     }
     if (!text.empty()) labels[std::to_string(columns.OperationOf(t).call)] = text;
   }

@@ -8,6 +8,7 @@
 #include "checkers/transactions/level_methods.h"
 #include "checkers/transactions/registers/isolation_words.h"
 #include "checkers/transactions/registers/surroundings.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -32,7 +33,7 @@ std::string ItemName(const std::string& anomaly) {
   for (const std::string kind : {"G-single", "G-nonadjacent"}) {
     if (anomaly == kind || anomaly.starts_with(kind + "-process") ||
         anomaly.starts_with(kind + "-realtime")) {
-      return kind + "-item" + anomaly.substr(kind.size());
+      return Format("{}-item{}", kind, anomaly.substr(kind.size()));
     }
   }
   return anomaly;
@@ -67,9 +68,10 @@ class LevelJudge {
       const std::string name = model.name;
       if (!asked.contains(name)) continue;
       if (model.level.real_time && !r_.history.real_time()) {
-        undecided = "the history has no real time, which " + name +
-                    " needs: ask for another one of " +
-                    "--consistency, such as strong-session-serializable";
+        undecided = Format(
+            "the history has no real time, which {} needs: ask for another one of --consistency, "
+            "such as strong-session-serializable",
+            name);
       } else if (Decide(model, Found::kProhibited) == LevelDecision::kUndecided) {
         undecided = undecided_;
       }
@@ -140,7 +142,7 @@ class LevelJudge {
       return Includes(names, forms);
     };
     if (absent(holds_)) return "";
-    std::string open = anomaly + " cannot be decided from such a history";
+    std::string open = Format("{} cannot be decided from such a history", anomaly);
     for (const ConsistencyModel& weakest : ConsistencyModels()) {
       const auto method = std::ranges::find_if(LevelMethods(), [&](const LevelMethod& m) {
         return std::string_view(m.name) == weakest.name;

@@ -1,6 +1,6 @@
 # Every operation passes through strings and JSON, so even the first build optimises their code.
 # It stays out of the batches, where clang would inline the JSON library everywhere, for minutes.
-set(always_fast json.cc string_code.cc)
+set(always_fast format.cc json.cc string_code.cc)
 add_library(cleave_always_fast OBJECT ${always_fast})
 target_link_libraries(cleave_always_fast PRIVATE nlohmann_json::nlohmann_json)
 if(NOT (CLEAVE_SANITIZE OR CLEAVE_FUZZ OR CMAKE_BUILD_TYPE STREQUAL Debug))

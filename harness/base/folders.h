@@ -5,12 +5,14 @@
 #include <string>
 #include <string_view>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 
 /// Whether the path is the folder, or below it.
 inline bool LiesIn(const std::string& path, std::string_view folder) {
   while (folder.ends_with('/')) folder.remove_suffix(1);
-  return (path + "/").starts_with(std::string(folder) + "/");
+  return (path + "/").starts_with(Format("{}/", folder));
 }
 
 /// Hardened containers have a tmpfs in these places, because their root is read-only.
@@ -23,7 +25,7 @@ inline bool LiesInScratchFolder(const std::string& path) {
 /// Each node mounts its own over some folders. Returns "" unless the path is in one of them.
 inline std::string WhyHiddenFromNodes(const std::string& path) {
   for (const std::string hidden : {"/run/", "/var/run/", "/dev/shm/"}) {
-    if (LiesIn(path, hidden)) return "must not be in " + hidden + ", which servers find empty";
+    if (LiesIn(path, hidden)) return Format("must not be in {}, which servers find empty", hidden);
   }
   return "";
 }

@@ -9,6 +9,7 @@
 
 #include "harness/base/child_process.h"
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/program_output.h"
 
 namespace cleave {
@@ -40,7 +41,7 @@ std::string GitOutput(const std::filesystem::path& folder, std::vector<std::stri
   arguments.insert(arguments.begin(), {git, "--no-optional-locks", "-c", "core.fsmonitor=false"});
   std::string text = OutputOfProgram({arguments, EnvironmentOfGit(), folder, -1, -1, errors.get()});
   if (error != nullptr) {
-    std::getline(std::ifstream("/proc/self/fd/" + std::to_string(errors.get())), *error);
+    std::getline(std::ifstream(Format("/proc/self/fd/{}", errors.get())), *error);
   }
   return text;
 }

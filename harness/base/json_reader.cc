@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 
 std::optional<uint64_t> WholeNumber(const Json& json) {
@@ -15,29 +17,30 @@ std::optional<uint64_t> WholeNumber(const Json& json) {
 }
 
 JsonReader JsonReader::Part(const std::string& name, const Json& json) const {
-  return JsonReader(json, place_.empty() ? name : place_ + ": " + name, quote_);
+  return JsonReader(json, place_.empty() ? name : Format("{}: {}", place_, name), quote_);
 }
 
 void JsonReader::Fail(const std::string& words) const {
-  throw UsageError(place_.empty() ? words : place_ + ": " + words);
+  throw UsageError(place_.empty() ? words : Format("{}: {}", place_, words));
 }
 
 std::string JsonReader::Instead(const Json& found) const {
-  return quote_ == nullptr ? "" : ", not " + quote_(found).substr(0, 200);
+  return quote_ == nullptr ? "" : Format(", not {}", quote_(found).substr(0, 200));
 }
 
 void JsonReader::Expect(const std::string& key, const std::string& what, const Json& found) const {
-  Fail("\"" + key + "\" must be " + what + Instead(found));
+  Fail(Format("\"{}\" must be {}{}", key, what, Instead(found)));
 }
 
 void JsonReader::RequireKeys(const std::vector<std::string>& known,
                              const std::vector<std::string>& required) const {
-  if (!json_.is_object()) Fail("must be an object" + Instead(json_) + "; it takes " + Join(known));
+  if (!json_.is_object())
+    Fail(Format("must be an object{}; it takes {}", Instead(json_), Join(known)));
   for (const auto& item : json_.items()) {
     if (!std::ranges::contains(known, item.key())) Fail(UnknownWord("key", item.key(), known));
   }
   for (const std::string& key : required) {
-    if (!json_.contains(key)) Fail("\"" + key + "\" is missing");
+    if (!json_.contains(key)) Fail(Format("\"{}\" is missing", key));
   }
 }
 
@@ -48,7 +51,7 @@ const Json* JsonReader::Find(const std::string& key) const {
 
 const Json& JsonReader::Require(const std::string& key, const std::string& what) const {
   if (const Json* found = Find(key)) return *found;
-  Fail("\"" + key + "\" is missing: it must be " + what);
+  Fail(Format("\"{}\" is missing: it must be {}", key, what));
 }
 
 std::string JsonReader::TextOf(const std::string& key, const Json& found) const {
@@ -86,8 +89,7 @@ std::vector<std::string> JsonReader::Texts(const std::string& key) const {
 
 int JsonReader::Number(const std::string& key, const Json& found, int most, int least) const {
   if (!WholeNumber(found) || found.get<double>() < least || found.get<double>() > most) {
-    Expect(key, "a whole number from " + std::to_string(least) + " to " + std::to_string(most),
-           found);
+    Expect(key, Format("a whole number from {} to {}", least, most), found);
   }
   return found.get<int>();
 }

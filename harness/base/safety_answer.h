@@ -6,6 +6,8 @@
 #include <string>
 #include <utility>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 
 /// It has no conversion to bool. A caller switches over kind(), and so must name the third answer.
@@ -39,10 +41,10 @@ struct OpenQuestion {
 
   /// An action for RequireConsent, which prints it also under --yes.
   std::string Words() const {
-    std::string words = "go on WITHOUT KNOWING whether " + whether;
-    if (!why.empty()) words += "\n      why: " + why;
-    if (!risk.empty()) words += "\n      risk: " + risk;
-    if (!remedy.empty()) words += "\n      to settle it: " + remedy;
+    std::string words = Format("go on WITHOUT KNOWING whether {}", whether);
+    if (!why.empty()) words += Format("\n      why: {}", why);
+    if (!risk.empty()) words += Format("\n      risk: {}", risk);
+    if (!remedy.empty()) words += Format("\n      to settle it: {}", remedy);
     return words;
   }
 };

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 
 namespace cleave {
@@ -21,8 +22,7 @@ namespace {
       ++column;
     }
   }
-  throw std::runtime_error(name + ": line " + std::to_string(line) + ", column " +
-                           std::to_string(column) + ": " + cause);
+  throw std::runtime_error(Format("{}: line {}, column {}: {}", name, line, column, cause));
 }
 
 std::string WithoutJsonComments(std::string_view text, const std::string& name) {
@@ -73,7 +73,7 @@ Json ParseUserJson(const std::string& text, const std::string& name) {
     const size_t at = std::clamp<size_t>(error.byte, 1, plain.size() + 1) - 1;
     const size_t before = std::string_view(plain).substr(0, at).find_last_not_of(" \t\r\n");
     if (before != plain.npos && plain[before] == ',' && (plain[at] == '}' || plain[at] == ']')) {
-      RefuseUserJson(name, text, before, std::string("JSON allows no comma before ") + plain[at]);
+      RefuseUserJson(name, text, before, Format("JSON allows no comma before {}", plain[at]));
     }
     RefuseUserJson(name, text, at, JsonErrorCause(error));
   } catch (const Json::out_of_range& error) {

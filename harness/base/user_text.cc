@@ -8,6 +8,7 @@
 #include <stdexcept>
 
 #include "harness/base/file_error.h"
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 
 namespace cleave {
@@ -24,7 +25,7 @@ std::string BytesOfUserFile(const std::filesystem::path& path) {
     if (size < 0 && errno != EINTR) ThrowFileError(errno, "cannot read", path);
     if (size > 0) bytes.append(buffer, size);
     if (bytes.size() > kLargestUserText) {
-      throw std::runtime_error(path.string() + " is larger than the limit of 64 MiB");
+      throw std::runtime_error(Format("{} is larger than the limit of 64 MiB", path.string()));
     }
   }
   return bytes;
@@ -56,7 +57,7 @@ TextDecoder::TextDecoder(std::string_view beginning, std::string name) : name_(s
   converters_->to.adoptInstead(ucnv_open("UTF-8", &error));
   ucnv_setToUCallBack(converters_->from.getAlias(), UCNV_TO_U_CALLBACK_STOP, nullptr, nullptr,
                       nullptr, &error);
-  if (U_FAILURE(error)) throw std::runtime_error(name_ + ": " + u_errorName(error));
+  if (U_FAILURE(error)) throw std::runtime_error(Format("{}: {}", name_, u_errorName(error)));
 }
 
 void TextDecoder::Append(std::string_view bytes, bool last, std::string& text) {
@@ -77,8 +78,9 @@ void TextDecoder::Append(std::string_view bytes, bool last, std::string& text) {
     text.append(block, written);
   }
   if (U_FAILURE(error)) {
-    throw std::runtime_error(name_ + " begins as " + use.encoding +
-                             ", but a character is damaged or cut off: save it again as UTF-8");
+    throw std::runtime_error(
+        Format("{} begins as {}, but a character is damaged or cut off: save it again as UTF-8",
+               name_, use.encoding));
   }
 }
 
@@ -88,8 +90,10 @@ std::string ReadUserText(const std::filesystem::path& path) {
   std::string text;
   decoder.Append(std::string_view(bytes).substr(decoder.size_of_mark()), true, text);
   if (text.contains('\0')) {
-    throw std::runtime_error(path.string() + " has a zero byte, so it is not a text file, or it " +
-                             "is UTF-16 without a byte order mark: save it as UTF-8");
+    throw std::runtime_error(
+        Format("{} has a zero byte, so it is not a text file, or it is UTF-16 without a byte order "
+               "mark: save it as UTF-8",
+               path.string()));
   }
   return text;
 }

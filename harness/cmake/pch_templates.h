@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/format.h"
 #include "harness/base/json.h"
 
 #ifdef __clang__
@@ -33,6 +34,9 @@ void UseInContainers(Json& json, const std::string& key, T value) {
   list.push_back(value);
   list.push_back(T(value));
   list.insert(list.end(), other.begin(), other.end());
+  list.append_range(other);
+  list.append_range(std::as_const(other));
+  list.append_range(std::vector<T>());
   list.erase(std::find(list.begin(), list.end(), value));
   list.resize(list.size());
   other = list;
@@ -63,7 +67,19 @@ bool UseLiteralsUpTo(Json& json) {
          std::filesystem::path(literal).empty();
 }
 
+/// Each list of arguments is a type. These are all lists of the usual ones, up to this length.
+template <size_t kMore, typename... Arguments>
+void UseInFormats(const Arguments&... arguments) {
+  Format("", arguments...);
+  if constexpr (kMore > 0) {
+    UseInFormats<kMore - 1>(arguments..., std::string());
+    UseInFormats<kMore - 1>(arguments..., static_cast<const char*>(""));
+  }
+}
+
 inline bool UseCommonTemplates(Json& json, const std::string& key) {
+  UseInFormats<3>();
+  Format("{}{}{}{}{}", std::string_view(), 0, size_t{0}, int64_t{0}, uint32_t{0});
   UseLiteralsUpTo<16>(json);
   UseInContainers(json, key, key);
   UseInContainers(json, key, 0);

@@ -3,6 +3,7 @@
 
 #include <iostream>
 
+#include "harness/base/format.h"
 #include "harness/base/version.h"
 #include "harness/controller/directory/crash_search.h"
 #include "harness/controller/directory/outward_links.h"
@@ -28,9 +29,10 @@ WorkspaceOptions WorkspaceOptionsOf(const TestOptions& options,
 void AccountForOutwardLink(CrashSearch* search) {
   const std::string link = FirstOutwardLink();
   if (link.empty()) return;
-  const std::string words = link +
-                            ". Cleave lets no command write there, because it could not crash "
-                            "those files. Put a copy in place of the link, as `cp -aL` does";
+  const std::string words = Format(
+      "{}. Cleave lets no command write there, because it could not crash those files. Put a copy "
+      "in place of the link, as `cp -aL` does",
+      link);
   const DirectoryRecord& record = search->record;
   if (search->error.empty() && !record.failed_run && record.findings.empty())
     return search->warnings.push_back(words);
@@ -55,11 +57,12 @@ class StatesProgress {
       tried += one.tried;
     }
     const std::string text =
-        record.calls == 0 ? "recording the run"
-                          : std::to_string(record.milliseconds / 1000) +
-                                " s: " + CountOf(record.states, "state") + ", " + Grouped(tried) +
-                                " of " + CountOf(points, "crash point") + ", " +
-                                CountOf(record.failed_syncs + record.failed_writes, "failed call");
+        record.calls == 0
+            ? "recording the run"
+            : Format("{} s: {}, {} of {}, {}", record.milliseconds / 1000,
+                     CountOf(record.states, "state"), Grouped(tried),
+                     CountOf(points, "crash point"),
+                     CountOf(record.failed_syncs + record.failed_writes, "failed call"));
     std::fprintf(stderr, on_terminal_ ? "\r%s\033[K" : "cleave: %s\n", text.c_str());
   }
 

@@ -2,8 +2,8 @@
 #include "harness/history/faster_time.h"
 
 #include <algorithm>
-#include <format>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
@@ -59,7 +59,7 @@ std::string FasterTime::Words(int64_t from, int64_t until) const {
 }
 
 std::string TimePassedWords(int64_t real, int64_t gained) {
-  return std::format("{} of the nodes' time passed in {}", Duration(real + gained), Duration(real));
+  return Format("{} of the nodes' time passed in {}", Duration(real + gained), Duration(real));
 }
 
 }  // namespace cleave

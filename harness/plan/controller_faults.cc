@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
@@ -51,12 +52,12 @@ std::vector<std::string> ControllerActions(const TestOptions& options) {
     if (StrikesClients(*ResolveFault(word))) of_clients.push_back(word);
   }
   if (HasCommandFault(options)) {
-    actions = {"run your command as a fault: " + Redact(options.fault_inject),
-               "prove it with: " + Redact(options.fault_prove),
-               "heal it with: " + Redact(options.fault_heal)};
+    actions = {Format("run your command as a fault: {}", Redact(options.fault_inject)),
+               Format("prove it with: {}", Redact(options.fault_prove)),
+               Format("heal it with: {}", Redact(options.fault_heal))};
   }
   if (!of_clients.empty()) {
-    actions.push_back("disturb its own clients' connections: " + Join(of_clients));
+    actions.push_back(Format("disturb its own clients' connections: {}", Join(of_clients)));
   }
   return actions;
 }

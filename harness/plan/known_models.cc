@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "checkers/promise.h"
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 
 namespace cleave {
@@ -20,17 +21,20 @@ std::string WhyUnknownModel(const std::string& model, const std::string& where) 
     nearest.push_back(name);
     std::erase(names, name);
   }
-  std::string text = "unknown consistency model" + where + " '" + model + "'";
-  if (!nearest.empty()) text += ": did you mean '" + nearest.front() + "'?";
-  if (nearest.size() > 1) text += "\n  also near: " + Join({nearest.begin() + 1, nearest.end()});
-  return text +
-         "\n  common ones: linearizable, sequential, read-your-writes, serializable, "
-         "snapshot-isolation, read-committed, eventual"
-         "\n  all of them: docs/reference/consistency-models.md";
+  std::string text = Format("unknown consistency model{} '{}'", where, model);
+  if (!nearest.empty()) text += Format(": did you mean '{}'?", nearest.front());
+  if (nearest.size() > 1)
+    text += Format("\n  also near: {}", Join({nearest.begin() + 1, nearest.end()}));
+  return Format(
+      "{}\n"
+      "  common ones: linearizable, sequential, read-your-writes, serializable, "
+      "snapshot-isolation, read-committed, eventual\n"
+      "  all of them: docs/reference/consistency-models.md",
+      text);
 }
 
 std::string WhyUnknownPromise(const TargetInfo& target) {
-  const std::string where = " that " + target.name + " promises";
+  const std::string where = Format(" that {} promises", target.name);
   for (const Offer& offer : target.offers) {
     if (offer.promises.empty()) continue;
     std::string why = WhyUnknownModel(offer.promises, where);

@@ -12,13 +12,6 @@
 
 namespace cleave {
 
-std::vector<std::string> MechanismsOf(const std::string& word) {
-  const FaultInfo& row = *ResolveFault(word);
-  std::vector<std::string> needs = {row.needs};
-  if (!row.also_needs.empty()) needs.push_back(row.also_needs);
-  return needs;
-}
-
 LocalClusterOptions ClusterFor(const std::vector<const FaultInfo*>& faults, int nodes,
                                const std::filesystem::path& run_directory) {
   std::set<std::string> needs;

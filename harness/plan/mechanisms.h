@@ -15,9 +15,6 @@ namespace cleave {
 LocalClusterOptions ClusterFor(const std::vector<const FaultInfo*>& faults, int nodes,
                                const std::filesystem::path& run_directory);
 
-/// What the nodes need for a word of --nemesis. It may be only for some of the fault's shapes.
-std::vector<std::string> MechanismsOf(const std::string& word);
-
 /// Why this machine cannot inject the fault: "clocks of nodes: WHY\n  to enable: HOW"; "" if it
 /// can. Runs and searches both ask here, with the row of the selector. Tries each mechanism once.
 /// The first call must come before any thread starts, and outside of private namespaces.

@@ -282,9 +282,8 @@ std::shared_ptr<const TargetInfo> RequireTarget(const TestOptions& options,
 }
 
 void ResolveFaults(Plan* plan) {
-  std::vector<const FaultInfo*>& faults = plan->faults = {};
-  for (const std::string& word : plan->options.nemesis) faults.push_back(ResolveFault(word));
-  std::vector<const FaultInfo*> selected;
+  FaultRows& faults = plan->faults = ResolveFaults(plan->options.nemesis);
+  FaultRows selected;
   for (const ScheduledFault& step : plan->schedule.faults) {
     const auto operation = FaultOperation::Parse(step.f);
     if (!operation || !operation->starts) continue;

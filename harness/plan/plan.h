@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/status.h"
 #include "harness/plan/plan_workload.h"
 #include "harness/record/request/test_options.h"
 #include "harness/run/fault.h"
@@ -25,6 +26,11 @@ struct ClusterFile;
 
 /// What a running cluster allows: see running/way_back.h.
 struct WayBack {
+  Status Allows(const FaultInfo& fault) const {
+    if (!refused.contains(fault.name)) return {};
+    return std::unexpected(refused.at(fault.name));
+  }
+
   std::map<std::string, std::string> refused = {};  // faults, with the reason
   std::vector<std::string> minority_shapes = {};    // faults that choose no larger shape
   std::vector<std::string> guarded = {};  // those of them that must leave a majority at each start

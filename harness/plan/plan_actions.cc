@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
+#include "harness/base/status.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
@@ -28,24 +30,22 @@ std::vector<std::string> NamesOfActions(const TargetInfo& target) {
 void RequireScheduledActions(const Plan& plan) {
   const std::vector<ScheduledFault>& faults = plan.schedule.faults;
   for (size_t i = 0; i < faults.size(); ++i) {
-    const std::string place =
-        plan.options.schedule.string() + ": faults[" + std::to_string(i) + "]";
+    const std::string place = Format("{}: faults[{}]", plan.options.schedule.string(), i);
     const std::string awaited = faults[i].after ? faults[i].after->action : "";
     const std::string start = FaultOperation{true, awaited}.name();
     const auto before = std::span(faults).first(i);
     if (!awaited.empty() && (FindAction(plan.target->actions, awaited) == nullptr ||
                              !std::ranges::contains(before, start, &ScheduledFault::f))) {
-      throw UsageError(Join(
-          {place, ".after: no step before it starts an admin operation \"", awaited, "\""}, ""));
+      throw UsageError(
+          Format("{}.after: no step before it starts an admin operation \"{}\"", place, awaited));
     }
     const std::string name = FaultOperation::Parse(faults[i].f).value().fault;
     const StoreAction* action = FindAction(plan.target->actions, name);
     if (action == nullptr) continue;
     const char* wrong = action->undo ? kEveryMs : kUndoAfterMs;
     if (!faults[i].value.contains(wrong)) continue;
-    throw UsageError(Join({place, ".value: \"", wrong, "\" does not fit ", name, ", which has ",
-                           action->undo ? "an" : "no", " \"undo\""},
-                          ""));
+    throw UsageError(Format("{}.value: \"{}\" does not fit {}, which has {} \"undo\"", place, wrong,
+                            name, action->undo ? "an" : "no"));
   }
 }
 
@@ -54,7 +54,7 @@ std::string DataTypeInUse(const Workload& workload) {
   return workload.client_file.empty() ? workload.interface : "";
 }
 
-/// WhyNoAction knows only the workloads that are built in.
+/// CheckActionFits knows only the workloads that are built in.
 bool BreaksOwnWorkload(const StoreAction& action, const TargetInfo& target,
                        const std::string& word) {
   const auto file = action.not_with.empty() ? nullptr : FindOwnWorkload(target, word);
@@ -72,10 +72,12 @@ bool NamesFault(const std::vector<std::string>& words, const std::string& fault)
 void RequireNeedsOfRows(const Plan& plan) {
   for (const FaultInfo* row : plan.faults) {
     if (!row->Has(kNeedsLocalCluster) || IsLocal(plan.options)) continue;
-    if (!row->Has(kForcesElections)) throw UsageError(row->Word() + " needs a local cluster");
-    throw UsageError("a " + row->name +
-                     " counts the messages of all links in one place, so it needs a local "
-                     "cluster: use --nemesis hold with a short --nemesis-interval");
+    if (!row->Has(kForcesElections))
+      throw UsageError(Format("{} needs a local cluster", row->Word()));
+    throw UsageError(
+        Format("a {} counts the messages of all links in one place, so it needs a local cluster: "
+               "use --nemesis hold with a short --nemesis-interval",
+               row->name));
   }
 }
 
@@ -102,24 +104,26 @@ bool ClashesWithMembership(const TargetInfo& target, const std::vector<std::stri
   return !ClashingChange(target, words, fault).empty();
 }
 
-std::string WhyNoAction(const StoreAction& action, const TestOptions& options) {
+Status CheckActionFits(const StoreAction& action, const TestOptions& options) {
   if (options.running && !action.on_running_store) {
-    return "it is only for servers that Cleave starts, and this store is running already";
+    return std::unexpected(
+        "it is only for servers that Cleave starts, and this store is running already");
   }
-  if (options.nodes < action.nodes) return "it needs " + std::to_string(action.nodes) + " nodes";
+  if (options.nodes < action.nodes)
+    return std::unexpected(Format("it needs {} nodes", action.nodes));
   const WorkloadInfo* workload = FindWorkload(options.workload);
   if (workload != nullptr && std::ranges::contains(action.not_with, workload->make({}).interface)) {
-    return "it would break the workload " + options.workload;
+    return std::unexpected(Format("it would break the workload {}", options.workload));
   }
-  return "";
+  return {};
 }
 
 std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptions& options) {
   std::vector<std::string> words = options.nemesis;
   if (std::erase(words, kAllActions) == 0) return words;
   if (target.actions.empty()) {
-    throw UsageError("target " + target.name +
-                     " has no admin operations: see docs/reference/admin-operations.md");
+    throw UsageError(Format(
+        "target {} has no admin operations: see docs/reference/admin-operations.md", target.name));
   }
   const bool adopted = OnMachines(options) && ClusterFileAt(options.cluster).running();
   if (adopted || !options.connect.empty()) {
@@ -128,12 +132,12 @@ std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptio
       if (action.on_running_store) possible.push_back(action.name);
     }
     throw UsageError(
-        "this store is running already, so name each admin operation that it may get: " +
-        (possible.empty() ? "there is none" : Join(possible)));
+        Format("this store is running already, so name each admin operation that it may get: {}",
+               possible.empty() ? "there is none" : Join(possible)));
   }
   bool any = false;
   for (const StoreAction& action : target.actions) {
-    if (!WhyNoAction(action, options).empty()) continue;
+    if (!CheckActionFits(action, options)) continue;
     if (IsAvoided(AvoidedOnAnyNode(target), action.name)) continue;
     if (BreaksOwnWorkload(action, target, options.workload)) continue;
     if (action.changes_members || ClashesWithMembership(target, words, action.name)) continue;
@@ -141,8 +145,8 @@ std::vector<std::string> ExpandActions(const TargetInfo& target, const TestOptio
     if (!NamesFault(words, action.name)) words.push_back(action.name);
   }
   if (any) return words;
-  throw UsageError("all admin operations of " + target.name +
-                   " are avoided or impossible in this run: " + Join(NamesOfActions(target)));
+  throw UsageError(Format("all admin operations of {} are avoided or impossible in this run: {}",
+                          target.name, Join(NamesOfActions(target))));
 }
 
 void RequireActions(const Plan& plan) {
@@ -150,24 +154,28 @@ void RequireActions(const Plan& plan) {
   for (const std::string& word : words) {
     const std::string name = RequestedFault(word).fault;
     if (const std::string change = ClashingChange(*plan.target, words, word); !change.empty()) {
-      throw UsageError(Join({change, name}, " cannot be combined with ") +
-                       ", because the store may need all of its members for that: make two runs");
+      throw UsageError(
+          Format("{} cannot be combined with {}, because the store may need all of its members for "
+                 "that: make two runs",
+                 change, name));
     }
     if (FindDeclaredAction(name) == nullptr) continue;
     const StoreAction* action = FindAction(plan.target->actions, name);
     if (action == nullptr && name == kMembership) {
-      throw UsageError("target " + plan.target->name + " cannot change its members. A target " +
-                       "file needs \"join\" and \"leave\" for that: see docs/membership.md");
+      throw UsageError(
+          Format("target {} cannot change its members. A target file needs \"join\" and \"leave\" "
+                 "for that: see docs/membership.md",
+                 plan.target->name));
     }
     if (action == nullptr) {
-      throw UsageError("target " + plan.target->name + " has no admin operation " + name);
+      throw UsageError(Format("target {} has no admin operation {}", plan.target->name, name));
     }
-    std::string why = WhyNoAction(*action, plan.options);
-    if (why.empty() && std::ranges::contains(action->not_with, DataTypeInUse(plan.workload))) {
-      why = "it would break the workload " + plan.options.workload;
+    Status fits = CheckActionFits(*action, plan.options);
+    if (fits && std::ranges::contains(action->not_with, DataTypeInUse(plan.workload))) {
+      fits = std::unexpected(Format("it would break the workload {}", plan.options.workload));
     }
-    if (!why.empty())
-      throw UsageError(Join({"the admin operation", name, "is impossible:", why}, " "));
+    if (!fits)
+      throw UsageError(Format("the admin operation {} is impossible: {}", name, fits.error()));
   }
   RequireScheduledActions(plan);
   RequireNeedsOfRows(plan);
@@ -178,10 +186,11 @@ std::vector<std::string> AnnounceActions(const Plan& plan) {
   for (const std::string& word : plan.options.nemesis) {
     const StoreAction* action = FindAction(plan.target->actions, RequestedFault(word).fault);
     if (action == nullptr) continue;
-    lines.push_back("run the admin operation " + word + " again and again, which " +
-                    Redact(action->summary));
+    lines.push_back(Format("run the admin operation {} again and again, which {}", word,
+                           Redact(action->summary)));
     if (action->undo && plan.options.running) {
-      lines.push_back("undo " + action->name + " each time, but NOT if Cleave is killed meanwhile");
+      lines.push_back(
+          Format("undo {} each time, but NOT if Cleave is killed meanwhile", action->name));
     }
   }
   return lines;

@@ -4,12 +4,13 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/status.h"
 #include "harness/plan/plan.h"
 
 namespace cleave {
 
-/// Why the run cannot have the action; "" if it can.
-std::string WhyNoAction(const StoreAction& action, const TestOptions& options);
+/// Whether the run can have the action.
+Status CheckActionFits(const StoreAction& action, const TestOptions& options);
 
 /// Whether `words` change the members, and the store may need all of its members for `fault`.
 bool ClashesWithMembership(const TargetInfo& target, const std::vector<std::string>& words,

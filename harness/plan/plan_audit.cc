@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
+#include "harness/base/status.h"
 #include "harness/base/suggest.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
@@ -11,11 +13,12 @@
 
 namespace cleave {
 
-std::string WhyTargetHasNoAudit(const Plan& plan) {
+Status CheckAuditFits(const Plan& plan) {
   // Other people's writes would look like differences, and the audit reads all data.
   if (plan.options.running)
-    return "Cleave neither dumps nor restarts a store that it did not start";
-  return plan.target->steps.empty() ? "" : "a migration compares its stores by itself";
+    return std::unexpected("Cleave neither dumps nor restarts a store that it did not start");
+  if (plan.target->steps.empty()) return {};
+  return std::unexpected("a migration compares its stores by itself");
 }
 
 void RequireAudit(const Plan& plan) {
@@ -23,10 +26,11 @@ void RequireAudit(const Plan& plan) {
   if (!options.no_audit) RequireAuditFile(*plan.target);
   if (!options.audit) return;
   if (options.no_audit) throw UsageError("give either --audit or --no-audit");
-  const std::string why = options.recovery_time == 0
-                              ? "it must wait for the store, which --recovery-time 0 forbids"
-                              : WhyTargetHasNoAudit(plan);
-  if (!why.empty()) throw UsageError("--audit is impossible: " + why);
+  const Status fits =
+      options.recovery_time == 0
+          ? std::unexpected("it must wait for the store, which --recovery-time 0 forbids")
+          : CheckAuditFits(plan);
+  if (!fits) throw UsageError(Format("--audit is impossible: {}", fits.error()));
 }
 
 AuditPlan::Handover HandoverOfRun(const TestOptions& options,

@@ -1,6 +1,7 @@
 // Decides whether a run ends with an audit.
 #pragma once
 
+#include "harness/base/status.h"
 #include "harness/plan/plan.h"
 #include "harness/run/audit_plan.h"
 
@@ -9,8 +10,8 @@ namespace cleave {
 /// Throws UsageError if --audit is impossible, or if the target's audit file is wrong.
 void RequireAudit(const Plan& plan);
 
-/// "" if the run can have an audit.
-std::string WhyTargetHasNoAudit(const Plan& plan);
+/// Whether the run can have an audit.
+Status CheckAuditFits(const Plan& plan);
 
 /// The gentlest fault that takes a leader away, of the kinds that the run demands the store to
 /// survive. It depends on the options alone, so that the run's command repeats it.

@@ -2,9 +2,10 @@
 #include "harness/plan/plan_clocks.h"
 
 #include <algorithm>
-#include <format>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
+#include "harness/base/status.h"
 #include "harness/base/suggest.h"
 #include "harness/plan/mechanisms.h"
 #include "harness/plan/plan_stack.h"
@@ -19,17 +20,19 @@
 namespace cleave {
 namespace {
 
-std::string WhyNoClientClocks(const Plan& plan) {
-  if (!IsLocal(plan.options)) return "it needs nodes on this machine";
+Status CheckClientClocks(const Plan& plan) {
+  if (!IsLocal(plan.options)) return std::unexpected("it needs nodes on this machine");
   if (plan.workload.client_file.empty() && HasBuiltInClient(*plan.target)) {
-    return "it needs a client program, and Cleave sends this target's requests itself";
+    return std::unexpected(
+        "it needs a client program, and Cleave sends this target's requests itself");
   }
   // Linux lets only one process answer the system calls of a program.
-  if (!plan.options.run.empty()) return "it cannot be combined with --run";
+  if (!plan.options.run.empty()) return std::unexpected("it cannot be combined with --run");
   for (const FaultInfo* fault : plan.faults) {
-    if (StrikesClients(*fault)) return "it cannot be combined with " + fault->name;
+    if (StrikesClients(*fault))
+      return std::unexpected(Format("it cannot be combined with {}", fault->name));
   }
-  return "";
+  return {};
 }
 
 bool SkewsClients(const Json& step) {
@@ -41,19 +44,21 @@ bool SkewsClients(const Json& step) {
 bool HasClientClocks(const Plan& plan) {
   const TestOptions& options = plan.options;
   const bool asked =
-      std::ranges::contains(options.nemesis, std::string("clock:") + kWithClients) ||
+      std::ranges::contains(options.nemesis, Format("clock:{}", kWithClients)) ||
       std::ranges::any_of(plan.schedule.faults, SkewsClients, &ScheduledFault::value);
   if (!asked && !std::ranges::contains(options.sequences, kSlowClockSequence)) return false;
-  const std::string why = WhyNoClientClocks(plan);
-  if (asked && !why.empty()) throw UsageError("a skew of the clients is impossible: " + why);
-  return why.empty();
+  const Status possible = CheckClientClocks(plan);
+  if (asked && !possible)
+    throw UsageError(Format("a skew of the clients is impossible: {}", possible.error()));
+  return possible.has_value();
 }
 
-std::string WhyNoFasterTime(const Plan& plan) {
+Status CheckFasterTime(const Plan& plan) {
   if (!IsLocal(plan.options) || TestsDirectory(plan.options)) {
-    return "faster time needs nodes on this machine";
+    return std::unexpected("faster time needs nodes on this machine");
   }
-  return plan.options.run.empty() ? "" : "faster time does not reach the commands of --run";
+  if (plan.options.run.empty()) return {};
+  return std::unexpected("faster time does not reach the commands of --run");
 }
 
 bool WantsFasterTime(const Plan& plan) {
@@ -61,17 +66,18 @@ bool WantsFasterTime(const Plan& plan) {
 }
 
 bool HasFasterTime(const Plan& plan) {
-  return WantsFasterTime(plan) && WhyNoFasterTime(plan).empty() &&
+  return WantsFasterTime(plan) && CheckFasterTime(plan) &&
          WhyMachineLacks(kClocksMechanism).empty();
 }
 
 void RequireTimeRate(const Plan& plan) {
   const int rate = plan.options.time_rate;
   if (rate < 1 || rate > kHighestTimeRate) {
-    throw UsageError(std::format("--time-rate must be between 1 and {}", kHighestTimeRate));
+    throw UsageError(Format("--time-rate must be between 1 and {}", kHighestTimeRate));
   }
-  const std::string why = WhyNoFasterTime(plan);
-  if (rate > 1 && !why.empty()) throw UsageError("--time-rate is impossible: " + why);
+  const Status possible = CheckFasterTime(plan);
+  if (rate > 1 && !possible)
+    throw UsageError(Format("--time-rate is impossible: {}", possible.error()));
 }
 
 }  // namespace cleave

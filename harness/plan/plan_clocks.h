@@ -1,6 +1,7 @@
 // Which clocks of a run Cleave can change: those of the clients, and the rate of all.
 #pragma once
 
+#include "harness/base/status.h"
 #include "harness/plan/plan.h"
 
 namespace cleave {
@@ -9,8 +10,8 @@ namespace cleave {
 /// sequence then skews only the servers.
 bool HasClientClocks(const Plan& plan);
 
-/// Why the nodes' time cannot run faster in this plan, on any machine; "" if it can.
-std::string WhyNoFasterTime(const Plan& plan);
+/// Whether the nodes' time can run faster in this plan, on a machine that has the means.
+Status CheckFasterTime(const Plan& plan);
 /// Whether the run has a use for that.
 bool WantsFasterTime(const Plan& plan);
 /// Whether it gets it on this machine. See WhyMachineLacks for the first call.

@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/text.h"
 #include "harness/base/usable_cores.h"
@@ -52,8 +53,8 @@ const TargetInfo& DirectoryTarget() {
 void RefuseOptionsOfDirectory(const TestRequest& request) {
   for (const char* name : {"dump", "sector-size", "known"}) {
     if (!request.Has(TestOptionNamed(name).member)) continue;
-    throw UsageError("--" + std::string(name) + " of `cleave test` works only with the target " +
-                     kDirectoryTarget);
+    throw UsageError(
+        Format("--{} of `cleave test` works only with the target {}", name, kDirectoryTarget));
   }
 }
 
@@ -62,9 +63,10 @@ TestOptions OptionsOfDirectory(const TestRequest& request) {
     const bool harmless = option->Sets(&TestOptions::target) || option->Sets(&TestOptions::quiet) ||
                           option->Sets(&TestOptions::yes);
     if (harmless || std::ranges::contains(kOptionsOfDirectory, option->name)) continue;
-    throw UsageError("--" + option->name + " does not work with the target directory, which has " +
-                     "no servers and no clients. Its options: --" +
-                     Join(kOptionsOfDirectory, ", --"));
+    throw UsageError(
+        Format("--{} does not work with the target directory, which has no servers and no clients. "
+               "Its options: --{}",
+               option->name, Join(kOptionsOfDirectory, ", --")));
   }
   TestOptions options = request.options();
   options.workload = kCommandsWorkload;

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/cluster/remote/container_node.h"
 #include "harness/history/verdict_words.h"
@@ -63,7 +64,7 @@ bool OldLeaderRewinds(const Plan& plan) {
 void CastNodes(const Plan& plan, const NodeSet& leaders, FailoverStage* stage) {
   std::vector<NodeRole> roles = RolesOfRun(*plan.target, plan.options);
   if (roles.empty()) roles.resize(plan.options.nodes);
-  const auto name = [](size_t i) { return "n" + std::to_string(i + 1); };
+  const auto name = [](size_t i) { return Format("n{}", i + 1); };
   std::set<std::string> leading;
   for (size_t i = 0; i < roles.size(); ++i) {
     if (!roles[i].clients && leaders.contains(name(i))) leading.insert(roles[i].name);
@@ -127,12 +128,12 @@ void ChooseForFailovers(const TestRequest& request, const TargetInfo& target,
   }
   if (options->failovers == 0) return;
   if (options->failovers < 0 || options->failovers > kMostFailovers) {
-    throw UsageError("--failovers must be 0 to " + std::to_string(kMostFailovers));
+    throw UsageError(Format("--failovers must be 0 to {}", kMostFailovers));
   }
   if (options->failover_timeout == 0) throw UsageError("--failover-timeout must be more than 0");
   for (const char* name : {"schedule", "sequences", "rounds", "calm", "during", "keep-asking"}) {
     if (!request.Has(TestOptionNamed(name).member)) continue;
-    throw UsageError(std::string("--failovers has its own order of faults: leave out --") + name);
+    throw UsageError(Format("--failovers has its own order of faults: leave out --{}", name));
   }
   if (options->nodes < 2) {
     throw UsageError(
@@ -166,8 +167,8 @@ void ChooseForFailovers(const TestRequest& request, const TargetInfo& target,
 
 void RequireCountableLoss(const Plan& plan) {
   if (plan.options.max_rpo.empty() || plan.workload.interface == CountingWorkload()) return;
-  throw UsageError("--max-rpo needs --workload " + CountingWorkload() +
-                   ", which counts every lost write");
+  throw UsageError(
+      Format("--max-rpo needs --workload {}, which counts every lost write", CountingWorkload()));
 }
 
 void ScheduleFailovers(Plan* plan) {
@@ -181,10 +182,10 @@ Schedule FailoversAround(const Plan& plan, const NodeSet& leaders) {
 std::string FailoverAction(const Plan& plan) {
   const FailoverStage stage = StageOfPlan(plan);
   const FailoverBound most = BoundOfFailovers(stage);
-  return "cause " + std::to_string(stage.failovers) + " FAILOVERS, with at most " +
-         std::to_string(most.faults) + " faults in at most " + std::to_string(most.attempts) +
-         " attempts. An attempt lasts up to " + Duration(stage.limit) +
-         ". Other clients may lose commits too, and another node may lead afterwards";
+  return Format(
+      "cause {} FAILOVERS, with at most {} faults in at most {} attempts. An attempt lasts up to "
+      "{}. Other clients may lose commits too, and another node may lead afterwards",
+      stage.failovers, most.faults, most.attempts, Duration(stage.limit));
 }
 
 }  // namespace cleave

@@ -2,6 +2,7 @@
 #include "harness/plan/plan_files.h"
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "targets/described/private_fields.h"
 #include "targets/described/running.h"
 #include "targets/registry.h"
@@ -30,7 +31,7 @@ std::vector<std::filesystem::path> SharedPathsOf(const Plan& plan) {
     paths = SharedPathsOfFile(file, MakeTarget(plan)->Description());
   for (const std::string& path : plan.options.share) {
     if (std::error_code none; !std::filesystem::exists(path, none))
-      throw UsageError("--share: " + path + " does not exist");
+      throw UsageError(Format("--share: {} does not exist", path));
     paths.push_back(std::filesystem::absolute(path));
   }
   return paths;

@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <iostream>
 
+#include "harness/base/format.h"
 #include "harness/history/faults/requested_fault.h"
 #include "nemesis/points/point_book.h"
 #include "nemesis/points/point_fault.h"
@@ -32,8 +33,10 @@ bool WaitsForACall(const Schedule& schedule) {
 void PlanPoints(Plan* plan) {
   TestOptions& options = plan->options;
   if (options.running && WaitsForACall(plan->schedule)) {
-    throw UsageError(options.schedule.string() + " waits for a system call, but Cleave sees only " +
-                     "the calls of servers that it starts, and this store is running already");
+    throw UsageError(
+        Format("{} waits for a system call, but Cleave sees only the calls of servers that it "
+               "starts, and this store is running already",
+               options.schedule.string()));
   }
   const std::vector<std::string> avoid = AvoidedOnAnyNode(*plan->target);
   if (avoid.empty() || !options.schedule.empty()) return;
@@ -45,7 +48,7 @@ void PlanPoints(Plan* plan) {
       if (left == ShapesLeft(word, {options.nodes, {}})) left.clear();
     }
     if (left.empty()) left.push_back(word);
-    words.insert(words.end(), left.begin(), left.end());
+    words.append_range(left);
   }
   options.nemesis = std::move(words);
 }

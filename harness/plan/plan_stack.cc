@@ -2,6 +2,7 @@
 #include "harness/plan/plan_stack.h"
 
 #include "checkers/promise.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/plan/play_sequences.h"
 #include "harness/record/request/run_place.h"
@@ -37,9 +38,10 @@ void PlanStack(Plan* plan) {
   const TargetInfo& target = *plan->target;
   TestOptions& options = plan->options;
   if (!IsLocal(options) && (!target.stack.empty() || RecordsEffects(*plan))) {
-    throw UsageError(target.file.filename().string() + " has " +
-                     (target.stack.empty() ? R"("effects")" : "roles with their own targets") +
-                     ", so it runs only on this machine: leave out --cluster and --connect");
+    throw UsageError(
+        Format("{} has {}, so it runs only on this machine: leave out --cluster and --connect",
+               target.file.filename().string(),
+               target.stack.empty() ? R"("effects")" : "roles with their own targets"));
   }
   if (plan->workload.checkers.front() == kJobsWorkload) RequireEffectsOfJobs(*plan);
   const bool lags = !options.consistency.empty() && !ForbidsStaleReads({options.consistency});

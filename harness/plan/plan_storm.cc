@@ -1,6 +1,7 @@
 // See plan_storm.h.
 #include "harness/plan/plan_storm.h"
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/plan/mechanisms.h"
@@ -49,20 +50,25 @@ void RequireLeaderStorm(const Plan& plan) {
   for (const std::string& other : options.nemesis) {
     if (other == *storm || AnyFaultHas({other}, kOnlySharpens)) continue;
     if (!CanJoinStorm(*plan.target, *ResolveFault(other))) {
-      throw UsageError(*storm + " cannot be combined with " + other +
-                       ", because it must know which nodes can serve");
+      throw UsageError(
+          Format("{} cannot be combined with {}, because it must know which nodes can serve",
+                 *storm, other));
     }
     if (options.nemesis_overlap != "none") continue;
-    throw UsageError(*storm + " lasts for the whole run, so " + other +
-                     " would never start with --nemesis-overlap none");
+    throw UsageError(
+        Format("{} lasts for the whole run, so {} would never start with --nemesis-overlap none",
+               *storm, other));
   }
   if (!plan.HasFault(kSendsRequests)) return;
   if (!plan.workload.write_once) {
-    throw UsageError(*storm + " sends its own requests, so it needs --workload register, and a " +
-                     "store that promises more than eventual consistency");
+    throw UsageError(
+        Format("{} sends its own requests, so it needs --workload register, and a store that "
+               "promises more than eventual consistency",
+               *storm));
   }
   if (options.ops > 0 || options.calm > 0) {
-    throw UsageError(*storm + " takes neither --ops nor --calm: give --rounds or --time-limit");
+    throw UsageError(
+        Format("{} takes neither --ops nor --calm: give --rounds or --time-limit", *storm));
   }
 }
 
@@ -103,7 +109,7 @@ StormEquipment EquipStorm(const Plan& plan) {
       equipment.faults.push_back(&row);
     } else {
       without.insert(row.name);
-      equipment.lacking.push_back("the storm had no " + row.name + ", for lack of " + why);
+      equipment.lacking.push_back(Format("the storm had no {}, for lack of {}", row.name, why));
     }
   }
   return equipment;

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "checkers/promise.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/history/checks.h"
 #include "harness/history/convergence.h"
@@ -26,7 +27,8 @@ const WorkloadInfo& RequireWorkload(const TargetInfo& target, const std::string&
   for (const WorkloadInfo& info : Workloads()) names.push_back(info.name);
   if (!target.api.empty()) names.emplace_back(kApiWorkload);
   for (const std::string& listed : ListedWorkloads(target)) names.push_back(listed);
-  throw UsageError(UnknownWord("workload", name, names) + ", or a file such as ./" + name + ".py");
+  throw UsageError(
+      Format("{}, or a file such as ./{}.py", UnknownWord("workload", name, names), name));
 }
 
 bool IsOffered(const TargetInfo& target, const std::string& interface, const std::string& f) {
@@ -46,21 +48,22 @@ void RequireOffer(const TargetInfo& target, const std::string& workload_name,
                   const Workload& workload) {
   for (const Offer& offer : target.offers) {
     if (offer.interface != workload.interface || offer.refusal.empty()) continue;
-    throw UsageError(target.file.filename().string() + ": " + offer.refusal);
+    throw UsageError(Format("{}: {}", target.file.filename().string(), offer.refusal));
   }
   if (Offers(target, workload)) return;
-  const std::string refused = "target " + target.name + " cannot run workload " + workload_name;
+  const std::string refused =
+      Format("target {} cannot run workload {}", target.name, workload_name);
   if (LacksEffects(target, workload))
     throw UsageError(refused + R"(: it needs a target file with "effects")");
   for (const Offer& offer : target.offers) {
     if (offer.interface != workload.interface) continue;
-    throw UsageError(refused + ": it needs " + workload.interface + " functions " +
-                     Join(workload.functions) + ", and the target offers " + Join(offer.functions));
+    throw UsageError(Format("{}: it needs {} functions {}, and the target offers {}", refused,
+                            workload.interface, Join(workload.functions), Join(offer.functions)));
   }
   std::vector<std::string> offered;
   for (const Offer& offer : target.offers) offered.push_back(offer.interface);
-  throw UsageError(refused + ": it needs a " + workload.interface + " with " +
-                   Join(workload.functions) + ", and the target offers " + Join(offered));
+  throw UsageError(Format("{}: it needs a {} with {}, and the target offers {}", refused,
+                          workload.interface, Join(workload.functions), Join(offered)));
 }
 
 /// What the store promises, in the words of the workload's checker. If the checker cannot judge it,
@@ -70,7 +73,8 @@ std::string RequirePromise(const TargetInfo& target, const TestOptions& options,
   const std::string level = options.consistency.empty()
                                 ? PromiseOf(target, workload.interface, options.target_flags)
                                 : options.consistency;
-  const std::string where = options.consistency.empty() ? " that " + target.name + " promises" : "";
+  const std::string where =
+      options.consistency.empty() ? Format(" that {} promises", target.name) : "";
   if (const std::string why = WhyUnknownModel(level, where); !why.empty()) throw UsageError(why);
   const auto judged = [&level](const Workload& by) -> std::string {
     const std::string& checker = by.checkers.front();
@@ -84,9 +88,10 @@ std::string RequirePromise(const TargetInfo& target, const TestOptions& options,
     const Workload other = MakeWorkload(info, target, WorkloadOptions{});
     if (Offers(target, other) && !judged(other).empty()) others.push_back(info.name);
   }
-  throw UsageError("workload " + options.workload + " cannot judge the consistency model " + level +
-                   ", only " + ListNames(PromisesOf(workload.checkers.front())) +
-                   (others.empty() ? "" : "; workloads that can judge it: " + Join(others)));
+  throw UsageError(
+      Format("workload {} cannot judge the consistency model {}, only {}{}", options.workload,
+             level, ListNames(PromisesOf(workload.checkers.front())),
+             others.empty() ? "" : Format("; workloads that can judge it: {}", Join(others))));
 }
 
 /// What the workload would do to the other data of a running store; "": nothing.
@@ -109,7 +114,7 @@ std::map<std::string, std::string> FlagsOfWorkload(const TargetInfo& target,
     }
     if (flag.workload.empty() || given == options.target_flags.end()) continue;
     if (flag.workload != options.workload) {
-      throw UsageError("--" + flag.name + " needs --workload " + flag.workload);
+      throw UsageError(Format("--{} needs --workload {}", flag.name, flag.workload));
     }
     if (!given->second.empty()) flags.insert(*given);
   }
@@ -186,8 +191,9 @@ std::string RequireFit(const TargetInfo& target, const TestOptions& options,
   std::string level = workload.follows_promise ? RequirePromise(target, options, workload) : "";
   const bool large = workload.usual_values && DataTypeNamed(workload.interface).large_values;
   if (options.value_size > 0 && !large) {
-    throw UsageError("workload " + options.workload +
-                     " has no values for --value-size; register, append and wr have");
+    throw UsageError(
+        Format("workload {} has no values for --value-size; register, append and wr have",
+               options.workload));
   }
   return level;
 }
@@ -200,10 +206,10 @@ void RequireHarmless(const TargetInfo& target, const TestOptions& options,
   for (const WorkloadInfo& info : Workloads()) {
     const Workload other = MakeWorkload(info, target, WorkloadOptionsOf(options));
     if (!advice.empty() || other.interface != workload.interface) continue;
-    if (HarmOf(other).empty()) advice = "; use the workload " + info.name;
+    if (HarmOf(other).empty()) advice = Format("; use the workload {}", info.name);
   }
-  throw UsageError("workload " + options.workload +
-                   " is not safe on a store that is running already: " + harm + advice);
+  throw UsageError(Format("workload {} is not safe on a store that is running already: {}{}",
+                          options.workload, harm, advice));
 }
 
 WorkloadOptions WorkloadOptionsOf(const TestOptions& options) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/history/convergence.h"
 #include "harness/history/faults/requested_fault.h"
@@ -25,7 +26,7 @@ void RequireBackground(const std::string& word) {
   if (info == nullptr) return;  // ValidateNemesis says so
   const bool role = requested.shape && !std::ranges::contains(info->shapes, *requested.shape);
   if (role || !MixesFreely(*info)) {
-    throw UsageError("--sequences cannot be combined with --nemesis " + word);
+    throw UsageError(Format("--sequences cannot be combined with --nemesis {}", word));
   }
 }
 
@@ -75,7 +76,7 @@ void LeaveOutAvoided(const TargetInfo& target, TestOptions* options) {
     } else {
       for (const StackRole& role : target.stack) {
         if (!RoleSurvives(role, fault, target.avoid)) continue;
-        words.push_back(Join({fault, role.name, "one"}, ":"));
+        words.push_back(Format("{}:{}:one", fault, role.name));
       }
     }
   }
@@ -118,7 +119,7 @@ void RequireAvoidable(const std::vector<std::string>& avoid) {
     if (info != nullptr && requested.shape &&
         !std::ranges::contains(info->shapes, *requested.shape)) {
       throw UsageError(
-          UnknownWord("selector of fault " + info->name, *requested.shape, info->shapes));
+          UnknownWord(Format("selector of fault {}", info->name), *requested.shape, info->shapes));
     }
   }
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/record/logins/store_url.h"
 #include "harness/record/request/test_request.h"
@@ -23,7 +24,7 @@ std::vector<std::string> TargetWords(const TargetInfo& target,
         IsSetting(target, flag) || !std::ranges::contains(target.flags, flag, &TargetFlag::name);
     words.push_back(setting ? "--set" : "--" + flag);
     if (setting) {
-      words.push_back(flag + "=" + value);
+      words.push_back(Format("{}={}", flag, value));
     } else if (value != kSwitchedOn) {
       words.push_back(value);
     }
@@ -42,7 +43,7 @@ std::vector<std::string> RepeatingWords(const TestOption& row, const TestOptions
   if (row.Sets(&TestOptions::upgrade_flags) && !options.upgrade_flags.empty()) {
     std::vector<std::string> upgrade = TargetWords(target, options.upgrade_flags);
     for (std::string& word : upgrade) {
-      if (word.contains(' ')) word = "'" + word + "'";
+      if (word.contains(' ')) word = Format("'{}'", word);
     }
     return row.Words(Join(upgrade, " "));
   }

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/format.h"
 #include "harness/base/json.h"
 
 namespace cleave {
@@ -26,7 +27,7 @@ inline constexpr char kSuspectDamage[] = "suspect-damage";
 
 /// In a stack, the place `between` also has each fault with the role that it struck.
 inline std::string FaultOfRole(const std::string& fault, const std::string& role) {
-  return fault + "@" + role;
+  return Format("{}@{}", fault, role);
 }
 
 struct AnomalyContext {

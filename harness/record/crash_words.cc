@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "harness/base/json_at.h"
+#include "harness/base/split.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 
@@ -106,9 +107,8 @@ std::string LineOfCrash(const std::string& log) {
   for (const char* sign :
        {"Guru Meditation", "panic:", "panicked at", "fatal error:", "Sanitizer", "Fatal assertion",
         "Invariant failure", "' is not true", "assert", "Exception", "[ERROR]", "fatal", "panic"}) {
-    std::istringstream in(log);
     std::string last;  // earlier ones may be errors that it has got over
-    for (std::string line; std::getline(in, line);) {
+    for (const std::string& line : SplitLines(log)) {
       if (strcasestr(line.c_str(), sign) == nullptr) continue;
       if (*sign == '[') return line;  // the later errors only tell how it gave up
       last = line;

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/base/write_file.h"
@@ -44,7 +45,7 @@ const fs::path& RootOfDataFolders() {
                    home = EnvironmentVariable("HOME");
     if (state.is_absolute()) return state / "cleave/data";
     if (home.is_absolute() && IsOwnFolder(home)) return home / ".local/state/cleave/data";
-    return fs::path("/var/tmp/cleave-data-" + std::to_string(geteuid()));
+    return fs::path(Format("/var/tmp/cleave-data-{}", geteuid()));
   }();
   return kRoot;
 }
@@ -186,8 +187,9 @@ fs::path MakeDataFolder(const fs::path& run) try {
   AddPlaceOfRun(folder, run);
   return folder;
 } catch (const std::system_error& error) {
-  throw std::runtime_error(std::string("cannot make the folder for the servers' data: ") +
-                           error.what() + "; choose another place with XDG_STATE_HOME");
+  throw std::runtime_error(Format(
+      "cannot make the folder for the servers' data: {}; choose another place with XDG_STATE_HOME",
+      error.what()));
 }
 
 fs::path DataOfRun(const fs::path& run) { return DataFolderOf(run).value_or(run); }
@@ -242,7 +244,7 @@ void MoveRuns(const fs::path& from, const fs::path& to) {
 
 std::map<std::string, std::string> VariablesOfProvisionalData() try {
   static const std::string kFile = [] {
-    std::string name = MadeRootOfDataFolders() / (kFileOfParent + std::string("XXXXXX"));
+    std::string name = MadeRootOfDataFolders() / (Format("{}XXXXXX", kFileOfParent));
     const ScopedFd made(Checked(mkostemp(name.data(), O_CLOEXEC), name));
     LockUntilExit(name);
     return name;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
@@ -46,7 +47,7 @@ int64_t Clock::At(const FaultMoment& moment) const {
 
 std::string Clock::Text(int64_t time) const {
   if (time == kNoTime) return "–";
-  if (!has_times_) return "event " + Grouped(time);
+  if (!has_times_) return Format("event {}", Grouped(time));
   char text[32];
   std::snprintf(text, sizeof text, "%.3f s", static_cast<double>(time) / 1e9);
   return text;

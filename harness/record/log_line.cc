@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
 
@@ -27,7 +28,7 @@ std::string LowerLogText(std::string_view text) {
 }
 
 bool IsOneOfWords(std::string_view word, std::string_view words) {
-  return !word.empty() && words.contains(" " + LowerLogText(word) + " ");
+  return !word.empty() && words.contains(Format(" {} ", LowerLogText(word)));
 }
 
 std::optional<LineKind> LevelOfWord(std::string_view word) {
@@ -176,7 +177,7 @@ void ReadLogObject(const Json& object, ParsedLogLine* line) {
       line->text = text;
       continue;
     }
-    fields += "  " + name + "=" + text;
+    fields += Format("  {}={}", name, text);
   }
   line->text += fields;
 }

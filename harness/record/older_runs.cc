@@ -5,6 +5,7 @@
 #include <charconv>
 #include <fstream>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/record/crash_words.h"
 
@@ -114,7 +115,7 @@ std::string RestOfOlderReason(const Json& checker) {
 
 std::string KindOfOlderAnomaly(const Json& anomaly) {
   for (const char* kind : {"write skew", "read-only anomaly"}) {
-    const std::string said = std::string("This is a ") + kind;
+    const std::string said = Format("This is a {}", kind);
     if (TextAt(anomaly, "explanation").contains(said)) return kind;
   }
   return KindOfName(TextAt(anomaly, "name"), At(anomaly, "detail"));

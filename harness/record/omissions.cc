@@ -3,13 +3,14 @@
 
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 
 namespace cleave {
 
 std::string LackOfMachine(const std::string& why) {
-  return "this machine lacks " + why.substr(0, why.find('\n'));
+  return Format("this machine lacks {}", why.substr(0, why.find('\n')));
 }
 
 std::vector<std::string> WordsOfMissing(const std::vector<MissingFault>& faults) {
@@ -18,7 +19,7 @@ std::vector<std::string> WordsOfMissing(const std::vector<MissingFault>& faults)
   std::vector<std::string> lines;
   lines.reserve(by_cause.size());
   for (const auto& [cause, names] : by_cause) {
-    lines.push_back("Left out: " + Join({names.begin(), names.end()}) + ", because " + cause + ".");
+    lines.push_back(Format("Left out: {}, because {}.", Join({names.begin(), names.end()}), cause));
   }
   return lines;
 }

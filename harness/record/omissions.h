@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/format.h"
 #include "harness/base/json.h"
 
 namespace cleave {
@@ -37,7 +38,9 @@ inline constexpr char kNoPassWithoutFault[] =
     "A requested fault is missing, so that is no pass. To test without it, name the others.";
 
 /// As the subject of an Unchecked.
-inline std::string SubjectOfFault(const std::string& fault) { return "the fault " + fault; }
+inline std::string SubjectOfFault(const std::string& fault) {
+  return Format("the fault {}", fault);
+}
 
 /// The cause for a reason of WhyMachineLacks, without its remedy.
 std::string LackOfMachine(const std::string& why);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/history/run_course.h"
 
@@ -23,16 +24,16 @@ size_t PlaceOfWord(const auto& words, const std::string& word) {
 }  // namespace
 
 std::string RecordedAssertion::Name() const {
-  return std::string(kAssertionKinds[kind]) + " \"" + message + "\"";
+  return Format("{} \"{}\"", kAssertionKinds[kind], message);
 }
 
 std::string RecordedAssertion::Place() const {
-  return file.empty() || line == 0 ? file : file + ":" + std::to_string(line);
+  return file.empty() || line == 0 ? file : Format("{}:{}", file, line);
 }
 
 std::string RecordedAssertion::Failure() const {
   return Name() + (kind == kUnreachable ? " was reached" : " failed") +
-         (node.empty() ? " in " + command : " in the server of " + node);
+         (node.empty() ? Format(" in {}", command) : Format(" in the server of {}", node));
 }
 
 Json RecordedAssertion::ToJson() const {

@@ -8,6 +8,7 @@
 #include <csignal>
 #include <cstring>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
 #include "harness/history/run_course.h"
@@ -49,22 +50,22 @@ bool RecordedCommand::Refutes(bool asks_store) const {
   return Inexcusable() || (HowItEnded() == kError && (answers > 0 || !asks_store));
 }
 
-std::string RecordedCommand::Option() const { return "--" + std::string(kCommandRoles[role]); }
+std::string RecordedCommand::Option() const { return Format("--{}", kCommandRoles[role]); }
 
 std::string RecordedCommand::Subject() const {
-  return Option() + " `" + WithReplaced(line, '\n', ' ') + "`";
+  return Format("{} `{}`", Option(), WithReplaced(line, '\n', ' '));
 }
 
 std::string RecordedCommand::Ending() const {
-  if (!assertion.empty()) return "failed the assertion " + assertion;
+  if (!assertion.empty()) return Format("failed the assertion {}", assertion);
   if (stopped) return "was stopped by Cleave";
-  if (HowItEnded() == kUnclear) return "exited with 0, but " + doubt;
-  if (HowItEnded() == kCrashed) return std::string("died of SIG") + sigabbrev_np(Signal());
-  if (code < 0) return "was killed by signal " + std::to_string(signal);
+  if (HowItEnded() == kUnclear) return Format("exited with 0, but {}", doubt);
+  if (HowItEnded() == kCrashed) return Format("died of SIG{}", sigabbrev_np(Signal()));
+  if (code < 0) return Format("was killed by signal {}", signal);
   const char* const why = code == 127   ? " (a command was not found)"
                           : code == 126 ? " (a command cannot be executed)"
                                         : "";
-  return "exited with " + std::to_string(code) + why;
+  return Format("exited with {}{}", code, why);
 }
 
 Json RecordedCommand::ToJson() const {

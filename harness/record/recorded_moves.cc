@@ -1,6 +1,7 @@
 // See recorded_moves.h.
 #include "harness/record/recorded_moves.h"
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
@@ -8,9 +9,11 @@
 namespace cleave {
 
 std::string RecordedMove::Words(const std::string& what) const {
-  const std::string way = (from.empty() ? "" : " from " + from) + (to.empty() ? "" : " to " + to);
-  if (succeeded) return what + " moved" + way + " within " + Duration(end - begin) + ".";
-  return what + " was to move" + way + ", and the call failed after " + Duration(end - begin) + ".";
+  const std::string way =
+      (from.empty() ? "" : Format(" from {}", from)) + (to.empty() ? "" : Format(" to {}", to));
+  if (succeeded) return Format("{} moved{} within {}.", what, way, Duration(end - begin));
+  return Format("{} was to move{}, and the call failed after {}.", what, way,
+                Duration(end - begin));
 }
 
 std::vector<RecordedMove> RecordedMoves(const History& history) {

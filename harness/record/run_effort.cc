@@ -3,6 +3,7 @@
 
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/history/run_course.h"
 #include "harness/history/store_shape.h"
@@ -91,19 +92,20 @@ void RunEffort::Add(const RunEffort& other) {
 std::string RunEffort::WordsOfLeaderChanges() const {
   if (guessed_changes == 0) return CountOf(leader_changes, "leader change");
   if (guessed_changes == leader_changes) return CountOf(leader_changes, "guessed leader change");
-  return CountOf(leader_changes, "leader change") + " (" + Grouped(guessed_changes) + " guessed)";
+  return Format("{} ({} guessed)", CountOf(leader_changes, "leader change"),
+                Grouped(guessed_changes));
 }
 
 std::string RunEffort::Words() const {
   std::string text = CountOf(restarts, "restart");
   // A store may have no leader.
-  if (leader_changes > 0) text = WordsOfLeaderChanges() + ", " + text;
-  if (read_back > 0) text += ", " + CountOf(read_back, "write") + " read back";
+  if (leader_changes > 0) text = Format("{}, {}", WordsOfLeaderChanges(), text);
+  if (read_back > 0) text += Format(", {} read back", CountOf(read_back, "write"));
   if (nodes_read == 0) return text;
   // The final reads of a counter or a bank show no single write.
   if (read_back == 0) text += ", final reads";
-  if (read_on_fewer > 0) text += ", " + Grouped(read_back - read_on_fewer) + " of them";
-  return text + " on " + Grouped(nodes_read) + " of " + CountOf(nodes, "node");
+  if (read_on_fewer > 0) text += Format(", {} of them", Grouped(read_back - read_on_fewer));
+  return Format("{} on {} of {}", text, Grouped(nodes_read), CountOf(nodes, "node"));
 }
 
 std::optional<RunEffort> EffortOfRun(const History& history, int nodes) {

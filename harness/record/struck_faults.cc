@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
-#include "harness/base/words.h"
 #include "harness/history/run_course.h"
 #include "harness/record/history_clock.h"
 #include "harness/record/run_effort.h"
@@ -49,12 +49,14 @@ std::string Describe(const FaultSpan& fault) {
   std::string text = fault.fault + (IsOfAudit(fault) ? " by the audit" : "");
   if (fault.injected.contains("how") && fault.healed) {
     const std::string node = TextAt(At(fault.removed, "evidence"), "restarted");
-    return text + (node.empty() ? ", which never struck" : ", which only restarted " + node);
+    return text +
+           (node.empty() ? ", which never struck" : Format(", which only restarted {}", node));
   }
   if (const std::string change = TextAt(fault.injected, "change"); !change.empty()) {
     const bool drifts = fault.injected.contains("ppm");
-    return text + " " + change + " by " + DumpJson(At(fault.injected, drifts ? "ppm" : "ms")) +
-           (drifts ? " ppm: " : " ms: ") + NodesWithRoles(fault.nodes, fault.roles.get());
+    return Format("{} {} by {} {} {}", text, change,
+                  DumpJson(At(fault.injected, drifts ? "ppm" : "ms")),
+                  drifts ? "ppm:" : "ms:", NodesWithRoles(fault.nodes, fault.roles.get()));
   }
   const std::string shape = TextAt(fault.parameters, "shape", TextAt(fault.injected, "shape"));
   if (!shape.empty() && shape != "groups") text += " " + shape;  // the groups are added below
@@ -65,9 +67,11 @@ std::string Describe(const FaultSpan& fault) {
     for (const Json& group : groups) {
       sides += (sides.empty() ? "" : " | ") + NodesWithRoles(NodesOfSide(group), fault.roles.get());
     }
-    return text + ": " + sides;
+    return Format("{}: {}", text, sides);
   }
-  return fault.nodes.empty() ? text : text + ": " + NodesWithRoles(fault.nodes, fault.roles.get());
+  return fault.nodes.empty()
+             ? text
+             : Format("{}: {}", text, NodesWithRoles(fault.nodes, fault.roles.get()));
 }
 
 std::vector<FaultSpan> FaultsAsStruck(const History& history) {

@@ -3,6 +3,7 @@
 
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
@@ -29,8 +30,8 @@ constexpr std::pair<const char*, std::string KnownCause::*> kTextsOfCause[] = {
 }  // namespace
 
 std::string KnownCause::Words() const {
-  if (by_design.empty()) return "Looks like a known bug: " + title + ".";
-  return "By design (" + kind + "): " + title + ". " + by_design;
+  if (by_design.empty()) return Format("Looks like a known bug: {}.", title);
+  return Format("By design ({}): {}. {}", kind, title, by_design);
 }
 
 const KnownCause* RunSummary::CauseOfHeadline() const {
@@ -84,16 +85,16 @@ std::string CountOfFault(size_t count, const std::string& fault) {
       {"clock", {"clock fault", "clock faults"}},
       {"power-loss", {"power loss", "power losses"}}};
   const auto noun = kNouns.find(fault);
-  if (noun == kNouns.end()) return Grouped(count) + " × " + Shorten(fault, 40);
-  return count == 1 ? std::string("a ") + noun->second.first
-                    : Grouped(count) + " " + noun->second.second;
+  if (noun == kNouns.end()) return Format("{} × {}", Grouped(count), Shorten(fault, 40));
+  return count == 1 ? Format("a {}", noun->second.first)
+                    : Format("{} {}", Grouped(count), noun->second.second);
 }
 
 std::string JoinWithAnd(std::vector<std::string> parts) {
   if (parts.size() < 2) return Join(parts);
   const std::string last = parts.back();
   parts.pop_back();
-  return Join(parts) + " and " + last;
+  return Format("{} and {}", Join(parts), last);
 }
 
 }  // namespace cleave

@@ -6,6 +6,7 @@
 #include <functional>
 #include <string>
 
+#include "harness/base/format.h"
 #include "harness/run/asio.h"
 
 namespace cleave {
@@ -16,7 +17,7 @@ inline thread_local std::function<void(const std::string&)> on_spawn_error;
 
 /// For a handler of co_spawn: reports an exception. A cancelled coroutine has not failed.
 inline void ReportSpawnError(const char* what, const std::exception_ptr& error) {
-  std::string text = std::string(what) + " ended with an error: ";
+  std::string text = Format("{} ended with an error: ", what);
   try {
     if (!error) return;
     std::rethrow_exception(error);

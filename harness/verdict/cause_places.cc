@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "checkers/run/write_times.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/faults/storm_steps.h"
@@ -83,7 +84,7 @@ FaultsByPlace FaultsAround(const History& history, uint32_t earlier_write, uint3
 
 std::string NameWithShape(const FaultSpan& span) {
   const std::string shape = TextAt(span.parameters, "shape");
-  return shape.empty() ? span.fault : span.fault + ":" + shape;
+  return shape.empty() ? span.fault : Format("{}:{}", span.fault, shape);
 }
 
 std::set<FaultsByPlace> PlacesOfCauses(const History& history, const Anomaly& anomaly,

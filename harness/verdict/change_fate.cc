@@ -1,6 +1,7 @@
 // The fate of a change that a read cannot name by its value: a delete, or a change of a folder.
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/history/verdict_words.h"
 #include "harness/verdict/write_fate.h"
@@ -17,9 +18,10 @@ std::optional<WriteFate> FateOfMissedChange(const History& history, const Anomal
   const std::string value = history.values().ToShortText(change.input);
   WriteFate fate = {.write = *missed, .miss = std::ranges::max(anomaly.operations)};
   fate.last_miss = fate.miss;
-  fate.change = {!of_folder ? change.function == kDelete ? "the delete" : "the write of " + value
-                 : change.function == kAdd ? "the add of " + value
-                                           : "the removal of " + value,
+  fate.change = {!of_folder
+                     ? change.function == kDelete ? "the delete" : Format("the write of {}", value)
+                 : change.function == kAdd ? Format("the add of {}", value)
+                                           : Format("the removal of {}", value),
                  of_folder ? "listing" : "read"};
   const auto shows = [&](uint32_t read) {
     if (!of_folder) return ops[read].output == change.input;  // null, in a delete

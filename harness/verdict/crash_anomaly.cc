@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
@@ -34,13 +35,15 @@ std::string GistOfOutput(const std::string& said) {
   std::string gist = LineOfCrash(all);
   if (gist.empty()) gist = heads.back();
   if (in_frames || gist == plain.back()) return gist;
-  return Shorten(gist, kMostBytesOfAnswer / 2) + "\n" + plain.back();
+  return Format("{}\n{}", Shorten(gist, kMostBytesOfAnswer / 2), plain.back());
 }
 
 std::string AdviceOfCrash(const CrashFinding& finding) {
   if (!finding.at_creation) return finding.advice;
-  return finding.advice + " This came only before the first line. If the creation of the store " +
-         "need not survive a crash, create it in --setup.";
+  return Format(
+      "{} This came only before the first line. If the creation of the store need not survive a "
+      "crash, create it in --setup.",
+      finding.advice);
 }
 
 std::string IdInFinding(const CrashFinding& finding) {
@@ -57,8 +60,9 @@ std::string AnswerInFinding(const CrashFinding& finding) {
              said.end());
   said = Shorten(WithoutBlanksAround(said), kMostBytesOfAnswer);
   const std::string who = check.role == RecordedCommand::kRun ? "The program " : "The check ";
-  if (check.code == 1 && check.assertion.empty() && !said.empty()) return who + "said: " + said;
-  return who + check.Ending() + (said.empty() ? "." : ", and said: " + said);
+  if (check.code == 1 && check.assertion.empty() && !said.empty())
+    return Format("{}said: {}", who, said);
+  return who + check.Ending() + (said.empty() ? "." : Format(", and said: {}", said));
 }
 
 Json DetailOfCrash(const CrashFinding& finding) {
@@ -71,7 +75,7 @@ Json DetailOfCrash(const CrashFinding& finding) {
 }
 
 std::string KeptStateLine(const CrashFinding& finding) {
-  return finding.saved.empty() ? "" : "That directory: " + finding.saved + "/data";
+  return finding.saved.empty() ? "" : Format("That directory: {}/data", finding.saved);
 }
 
 Anomaly AnomalyOfCrash(const CrashFinding& finding) {
@@ -80,9 +84,9 @@ Anomaly AnomalyOfCrash(const CrashFinding& finding) {
       finding.headline,
       finding.crash,
       AnswerInFinding(finding),
-      std::string(WithoutBlanksAround(AdviceOfCrash(finding) + " " + finding.where)),
+      std::string(WithoutBlanksAround(Format("{} {}", AdviceOfCrash(finding), finding.where))),
       KeptStateLine(finding),
-      id.empty() ? "" : "To accept it: --known " + id};
+      id.empty() ? "" : Format("To accept it: --known {}", id)};
   std::erase(lines, "");
   Anomaly anomaly;
   anomaly.name = finding.name;

@@ -4,9 +4,9 @@
 #include <re2/re2.h>
 
 #include <algorithm>
-#include <sstream>
 
 #include "harness/base/json_at.h"
+#include "harness/base/split.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/record/crash_words.h"
@@ -121,8 +121,7 @@ CrashLines FramesBelow(const std::string& message, const CrashLines& lines) {
 CrashName NameOfCrash(const Json& exit) {
   const std::string log = TextAt(exit, "log") + "\n";
   CrashLines lines;
-  std::istringstream in(log);
-  for (std::string line; std::getline(in, line);) {
+  for (const std::string& line : SplitLines(log)) {
     if (!IsClosingLine(line)) lines.push_back(line);
   }
   CrashName name = {.frames = OwnFramesOf(FramesOfExit(exit))};

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/history/verdict_words.h"
@@ -25,7 +26,7 @@ bool AsksForError(const TestOptions& options, const std::string& selector) {
 }
 
 std::string ShareOfAll(uint64_t done, uint64_t all, const std::string& noun) {
-  return (done == all && all > 1 ? "all " : Grouped(done) + " of ") + CountOf(all, noun);
+  return (done == all && all > 1 ? "all " : Format("{} of ", Grouped(done))) + CountOf(all, noun);
 }
 
 /// It is a rough figure, so it has no digits that it cannot know.
@@ -43,30 +44,33 @@ std::string CoverageOfDirectory(const DirectoryRecord& record, const TestOptions
   std::string before;
   for (const auto& [selector, all, tried] : record.coverage) {
     const std::string some = ShareOfAll(tried, all, "point");
-    points.push_back((std::exchange(before, some) == some ? "" : "at " + some + " ") + "by " +
-                     NameOfCrashRules(selector));
+    points.push_back(Format("{}by {}",
+                            std::exchange(before, some) == some ? "" : Format("at {} ", some),
+                            NameOfCrashRules(selector)));
   }
-  if (!points.empty()) parts.push_back("Cleave crashed --run " + JoinWithAnd(points) + ".");
+  if (!points.empty()) parts.push_back(Format("Cleave crashed --run {}.", JoinWithAnd(points)));
   if (AsksForError(options, "eio") && record.syncs > 0) {
     failed.push_back(ShareOfAll(record.failed_syncs, record.syncs, "sync"));
   }
   if (record.planned_writes > 0) {
     failed.push_back(ShareOfAll(record.failed_writes, record.planned_writes, "chosen write"));
   }
-  if (!failed.empty()) parts.push_back("It failed " + JoinWithAnd(failed) + ".");
-  if (record.recoveries > 0) then.push_back(CountOf(record.recoveries, "kind") + " of recovery");
-  if (record.kills > 0) then.push_back(CountOf(record.kills, "restart") + " after a kill");
+  if (!failed.empty()) parts.push_back(Format("It failed {}.", JoinWithAnd(failed)));
+  if (record.recoveries > 0)
+    then.push_back(Format("{} of recovery", CountOf(record.recoveries, "kind")));
+  if (record.kills > 0) then.push_back(Format("{} after a kill", CountOf(record.kills, "restart")));
   if (record.lives > 0) {
     then.push_back(Grouped(record.lives) +
                    (record.lives == 1 ? " further life" : " further lives"));
   }
-  if (!then.empty()) parts.push_back("It also crashed " + JoinWithAnd(then) + ".");
+  if (!then.empty()) parts.push_back(Format("It also crashed {}.", JoinWithAnd(then)));
   if (!record.complete && record.rest_milliseconds > 0) {
     const bool had_time =
         record.milliseconds * 1'000'000 < static_cast<uint64_t>(options.time_limit);
     const bool left = had_time && !record.findings.empty() && !options.keep_going;
-    parts.push_back("The rest would take about " + RoughTime(record.rest_milliseconds) + " more" +
-                    (left ? ": give --keep-going." : "."));
+    parts.push_back(Format("The rest would take about {} more{}",
+                           RoughTime(record.rest_milliseconds),
+                           left ? ": give --keep-going." : "."));
   }
   return Join(parts, " ");
 }
@@ -88,7 +92,8 @@ std::vector<std::string> UntriedOfDirectory(const DirectoryRecord& record,
   if (!AsksForError(options, "enospc")) errors.emplace_back("a full disk");
   if (!errors.empty()) untried.push_back(Join(errors) + " (error-point)");
   if (!record.no_second_life.empty()) {
-    untried.push_back("further lives (on its own results, --run " + record.no_second_life + ")");
+    untried.push_back(
+        Format("further lives (on its own results, --run {})", record.no_second_life));
   } else if (!record.has_lives) {
     untried.emplace_back("further lives, in which the program works on (put {life} into --run)");
   } else if (record.lives == 0) {
@@ -103,14 +108,14 @@ std::vector<Unchecked> UncheckedOfDirectory(const DirectoryRecord& record) {
   if (record.accepts_start) {
     const std::string start = record.has_setup ? "what --setup has left" : "an empty directory";
     all.push_back({kDoesNotApply, "durability",
-                   "the check also accepts " + start + " after all printed lines"});
+                   Format("the check also accepts {} after all printed lines", start)});
   }
   if (!record.complete) {
     all.push_back({kUnfinished, "some repetitions of each kind of crash", "--time-limit was over"});
   }
   if (record.stopped_starts > 0) {
     all.push_back({kUnfinished,
-                   "the ends of " + CountOf(record.stopped_starts, "start") + " of --run",
+                   Format("the ends of {} of --run", CountOf(record.stopped_starts, "start")),
                    "they did not end after their faults, so Cleave stopped them"});
   }
   if (record.unmet_faults > 0) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/checks.h"
@@ -73,14 +74,14 @@ bool ApplyDoubt(const Doubt& doubt, const History& history, CheckResult* result)
   if (result->verdict != Verdict::kInvalid) return false;
   if (anomalies.empty() ? covered({}) : std::ranges::all_of(anomalies, covered)) {
     result->verdict = Verdict::kUnknown;
-    result->reason += "; the store may not be to blame: " + doubt.cause;
+    result->reason += Format("; the store may not be to blame: {}", doubt.cause);
     for (Anomaly& one : anomalies) {
-      one.explanation.insert(0, "The store may not be to blame (" + doubt.cause + "). ");
+      one.explanation.insert(0, Format("The store may not be to blame ({}). ", doubt.cause));
     }
     return true;
   }
   if (std::erase_if(anomalies, covered) == 0) return false;
-  result->reason += "; some anomalies are in doubt, and are not shown: " + doubt.cause;
+  result->reason += Format("; some anomalies are in doubt, and are not shown: {}", doubt.cause);
   return true;
 }
 

@@ -6,6 +6,7 @@
 
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
 #include "harness/history/run_course.h"
@@ -26,7 +27,8 @@ bool NamesErrorOfFault(const Json& exit, const CrashName& name, const ExitSigns&
   // An error that the server has logged and survived does not explain a later panic.
   std::string words = TextAt(exit, "whole-log", TextAt(exit, "log"));
   if (!name.message.empty() && name.last_line.empty()) {
-    words = name.message + "\n" + words.substr(std::min(words.find(name.message), words.size()));
+    words = Format("{}\n{}", name.message,
+                   words.substr(std::min(words.find(name.message), words.size())));
   }
   return EndedBySignal(exit, signs.signal) ||
          (!signs.words.empty() && RE2::PartialMatch(Lowercase(words), signs.words));
@@ -44,11 +46,11 @@ std::string WarningOfExcusedExit(const Json& exit) {
   const CrashName name = NameOfCrash(exit);
   if (row != nullptr && NamesErrorOfFault(exit, name, row->exit_signs)) return "";
 
-  const std::string text = "The fault " + fault + " excuses " +
-                           (exit.contains("failure") ? "a failure of " : "an exit of ") +
-                           TextAt(exit, "node") + ", but the server ";
+  const std::string text =
+      Format("The fault {} excuses {} {}, but the server ", fault,
+             exit.contains("failure") ? "a failure of" : "an exit of", TextAt(exit, "node"));
   if (name.message.empty()) return text + "gave no reason for it.";
-  return text + "names no error of that fault: " + Shorten(name.message, kLongestMessage);
+  return Format("{}names no error of that fault: {}", text, Shorten(name.message, kLongestMessage));
 }
 
 void WarnOfExcusedExits(const History& history, Json* health) {

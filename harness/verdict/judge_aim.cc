@@ -1,6 +1,7 @@
 // Finds the faults that were aimed at the leader, and struck a random node because none was known.
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/history/convergence.h"
 #include "harness/history/faults/requested_fault.h"
@@ -45,9 +46,9 @@ std::optional<CheckResult> JudgeAim(const RunFacts& facts) {
   CheckResult result;
   result.applies = hits > 0;
   result.data = {{"hits", hits}, {"misses", misses}, {"asked", asked}};
-  result.reason = Grouped(misses) + " of " + CountOf(hits + misses, "fault") +
-                  " for the leader struck a random node, because no leader was " +
-                  (ever_known ? "known at the time" : "ever known");
+  result.reason = Format("{} of {} for the leader struck a random node, because no leader was {}",
+                         Grouped(misses), CountOf(hits + misses, "fault"),
+                         ever_known ? "known at the time" : "ever known");
   if (!ever_known && !facts.test.target_description.is_null()) {
     result.reason += R"(. Cleave finds it by "leader" or "facts" in the target file)";
   }
@@ -58,7 +59,7 @@ std::optional<CheckResult> JudgeAim(const RunFacts& facts) {
 
 std::string HeadlineOfAim(const CheckResult& result) {
   if (result.applies || At(result.data, "asked") != true) return "";
-  return "not checked: " + result.unchecked.front().subject;
+  return Format("not checked: {}", result.unchecked.front().subject);
 }
 
 }  // namespace cleave

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/findings/causes.h"
 #include "harness/record/recorded_assertion.h"
@@ -21,16 +22,16 @@ std::string KindOfAssertion(const RecordedAssertion& assertion) {
   for (const unsigned char c : assertion.id) digest = (digest ^ c) * 16777619U;
   char hex[8];
   std::snprintf(hex, sizeof hex, "%04x", (digest ^ (digest >> 16)) & 0xffff);
-  return AsId("assertion " + AsId(assertion.id).substr(0, kLongestWords) + " " + hex);
+  return AsId(Format("assertion {} {}", AsId(assertion.id).substr(0, kLongestWords), hex));
 }
 
 Anomaly AnomalyOfAssertion(const RecordedAssertion& failed) {
   Anomaly anomaly;
   anomaly.name = kAssertionFailed;
   anomaly.kind = KindOfAssertion(failed);
-  anomaly.explanation = failed.Failure() + ", " + Duration(failed.at.time) + " into the run.";
-  if (!failed.file.empty()) anomaly.explanation += "\nPlace: " + failed.Place();
-  if (!failed.details.empty()) anomaly.explanation += "\nDetails: " + failed.details;
+  anomaly.explanation = Format("{}, {} into the run.", failed.Failure(), Duration(failed.at.time));
+  if (!failed.file.empty()) anomaly.explanation += Format("\nPlace: {}", failed.Place());
+  if (!failed.details.empty()) anomaly.explanation += Format("\nDetails: {}", failed.details);
   anomaly.detail = {{"assertion", failed.id},
                     {"event", failed.at.position},
                     {"time", failed.at.time},
@@ -53,14 +54,14 @@ void AddFailures(const Assertions& all, CheckResult* result) {
                                         ? "The cause may be in the store or in your command."
                                         : "The server has broken a rule of its own.";
     } else if (!result->data.contains("warning")) {
-      result->data["warning"] = one.Failure() + ", which the fault " + one.excuse + " excuses";
+      result->data["warning"] = Format("{}, which the fault {} excuses", one.Failure(), one.excuse);
     }
   }
   result->anomaly_count = result->anomalies.size();
 }
 
 /// What has become of one assertion.
-struct AssertionFate {
+struct AssertionSummary {
   const RecordedAssertion* first = nullptr;
   bool evaluated = false, held = false, failed = false;
   std::string excuse;
@@ -68,26 +69,27 @@ struct AssertionFate {
   /// Why it has shown nothing; "" if it has.
   std::string Gap() const {
     if (failed) return "";
-    if (!excuse.empty()) return "the fault " + excuse + " excuses its failure";
+    if (!excuse.empty()) return Format("the fault {} excuses its failure", excuse);
     if (held || first->kind == RecordedAssertion::kUnreachable) return "";
     return evaluated ? "never true" : "never reached";
   }
 };
 
-std::vector<AssertionFate> FatesOfAssertions(const Assertions& all) {
+std::vector<AssertionSummary> SummariesOfAssertions(const Assertions& all) {
   std::map<std::pair<std::string, RecordedAssertion::Kind>, size_t> places;
-  std::vector<AssertionFate> fates;
+  std::vector<AssertionSummary> summaries;
   for (const RecordedAssertion& one : all) {
     if (one.news == RecordedAssertion::kUnread) continue;
-    const auto [place, fresh] = places.try_emplace({one.id, one.kind}, fates.size());
-    if (fresh) fates.emplace_back().first = &one;
-    AssertionFate& fate = fates[place->second];
-    fate.evaluated = fate.evaluated || one.news != RecordedAssertion::kDeclared;
-    fate.held = fate.held || one.news == RecordedAssertion::kHeld;
-    fate.failed = fate.failed || (one.news == RecordedAssertion::kFailed && one.excuse.empty());
-    if (!one.excuse.empty()) fate.excuse = one.excuse;
+    const auto [place, fresh] = places.try_emplace({one.id, one.kind}, summaries.size());
+    if (fresh) summaries.emplace_back().first = &one;
+    AssertionSummary& summary = summaries[place->second];
+    summary.evaluated = summary.evaluated || one.news != RecordedAssertion::kDeclared;
+    summary.held = summary.held || one.news == RecordedAssertion::kHeld;
+    summary.failed =
+        summary.failed || (one.news == RecordedAssertion::kFailed && one.excuse.empty());
+    if (!one.excuse.empty()) summary.excuse = one.excuse;
   }
-  return fates;
+  return summaries;
 }
 
 void AddWhatIsUnknown(const Assertions& all, CheckResult* result) {
@@ -106,7 +108,7 @@ void AddWhatIsUnknown(const Assertions& all, CheckResult* result) {
   for (const auto& [who, has] : has_catalog) {
     if (has) continue;
     result->unchecked.push_back({CheckEnding::kDoesNotApply,
-                                 "whether " + who + " have assertions that were never reached",
+                                 Format("whether {} have assertions that were never reached", who),
                                  "they have declared no catalog"});
   }
 }
@@ -119,16 +121,16 @@ std::optional<CheckResult> JudgeAssertions(const RunFacts& facts) {
   if (all.empty()) return std::nullopt;
   CheckResult result;
   result.data = {{"reached", Json::array()}, {"not-checked", Json::array()}};
-  const std::vector<AssertionFate> fates = FatesOfAssertions(all);
+  const std::vector<AssertionSummary> summaries = SummariesOfAssertions(all);
   size_t gaps = 0;
-  for (const AssertionFate& fate : fates) {
-    const RecordedAssertion& one = *fate.first;
-    if (fate.held && one.kind != RecordedAssertion::kAlways)
+  for (const AssertionSummary& summary : summaries) {
+    const RecordedAssertion& one = *summary.first;
+    if (summary.held && one.kind != RecordedAssertion::kAlways)
       result.data["reached"].push_back(one.id);
-    if (fate.Gap().empty()) continue;
+    if (summary.Gap().empty()) continue;
     result.data["not-checked"].push_back(one.id);
     if (++gaps > kMostListedGaps) continue;
-    result.unchecked.push_back({CheckEnding::kDoesNotApply, one.Name(), fate.Gap()});
+    result.unchecked.push_back({CheckEnding::kDoesNotApply, one.Name(), summary.Gap()});
   }
   if (gaps > kMostListedGaps) {
     result.unchecked.push_back({CheckEnding::kDoesNotApply,
@@ -136,16 +138,17 @@ std::optional<CheckResult> JudgeAssertions(const RunFacts& facts) {
                                 "results.json lists them"});
   }
   AddWhatIsUnknown(all, &result);
-  result.applies = gaps < fates.size();
-  result.reason =
-      Grouped(fates.size() - gaps) + " of " + CountOf(fates.size(), "assertion") + " held";
+  result.applies = gaps < summaries.size();
+  result.reason = Format("{} of {} held", Grouped(summaries.size() - gaps),
+                         CountOf(summaries.size(), "assertion"));
   if (const auto unread = std::ranges::find_if(all, &RecordedAssertion::MayHideFailure);
       unread != all.end()) {
     result.applies = true;
     result.verdict = Verdict::kUnknown;
-    result.reason = "an assertion of " +
-                    (unread->node.empty() ? unread->command : "the server of " + unread->node) +
-                    " may have failed, because " + unread->message;
+    result.reason =
+        Format("an assertion of {} may have failed, because {}",
+               unread->node.empty() ? unread->command : Format("the server of {}", unread->node),
+               unread->message);
   }
   AddFailures(all, &result);
   return result;

@@ -1,6 +1,7 @@
 // Makes a verdict of what the audit has recorded, and finds the last operations on what differs.
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/record/anomaly_context.h"
@@ -91,13 +92,13 @@ Anomaly AnomalyOfFinding(const Json& finding, const History& history, bool alone
   anomaly.explanation = TextAt(finding, "explanation");
   anomaly.log_line = TextAt(finding, "log_line");
   const std::string field = TextAt(finding, "field");
-  if (alone && !field.empty()) anomaly.kind = anomaly.name + " in " + field;
+  if (alone && !field.empty()) anomaly.kind = Format("{} in {}", anomaly.name, field);
   for (const char* key : {"nodes", "objects", "paths", "places", "circumstances"}) {
     if (finding.contains(key)) anomaly.detail[key] = finding[key];
   }
   const std::string widest = TextAt(finding, "widest_field", field);
   if (alone && widest != field) {
-    const std::string kind = anomaly.name + (widest.empty() ? "" : " in " + widest);
+    const std::string kind = anomaly.name + (widest.empty() ? "" : Format(" in {}", widest));
     AddContext({.follows = kind}, &anomaly.detail["needs"]);
   }
   const std::vector<std::string> clues = TextsOfAudit(finding, "clues");
@@ -115,7 +116,7 @@ std::string ReasonOfAudit(const CheckResult& result, const std::vector<std::stri
     if (!std::ranges::contains(names, anomaly.name)) names.push_back(anomaly.name);
   }
   if (!names.empty()) parts.push_back(Join(names));
-  parts.insert(parts.end(), passed.begin(), passed.end());
+  parts.append_range(passed);
   // results.json has the verdict "valid" for a check that does not apply.
   if (parts.empty() && result.verdict != Verdict::kValid)
     parts.emplace_back("nothing was compared");
@@ -124,7 +125,7 @@ std::string ReasonOfAudit(const CheckResult& result, const std::vector<std::stri
       if (one.ending == ending) unchecked.push_back(one.Words());
     }
   }
-  if (!unchecked.empty()) parts.push_back("not checked: " + Join(unchecked, ", and "));
+  if (!unchecked.empty()) parts.push_back(Format("not checked: {}", Join(unchecked, ", and ")));
   return Join(parts, "; ");
 }
 
@@ -143,8 +144,8 @@ std::vector<std::string> TakeKnownBugsOfStores(const RunFacts& facts, CheckResul
     own.anomalies = {anomaly};
     const std::vector<KnownCause> causes = KnownCausesOf(TargetsFolder(), facts.test, alone, 0);
     if (causes.empty()) return false;
-    const std::string note = "a store has shown a known bug that lost no work: " + causes[0].title +
-                             " (" + causes[0].link + ")";
+    const std::string note = Format("a store has shown a known bug that lost no work: {} ({})",
+                                    causes[0].title, causes[0].link);
     if (!std::ranges::contains(notes, note)) notes.push_back(note);
     return true;
   });

@@ -3,6 +3,7 @@
 #include <map>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/run_course.h"
@@ -22,26 +23,27 @@ constexpr char kAfterOurEintr[] = " by an EINTR from a system call that Cleave h
 
 std::string HowItEnded(const Json& exit) {
   if (exit.contains("worker")) {
-    return "lost a process (" + TextAt(exit, "worker") + ") to " + TextAt(exit, "failure");
+    return Format("lost a process ({}) to {}", TextAt(exit, "worker"), TextAt(exit, "failure"));
   }
   if (exit.contains("failure"))
-    return "logged \"" + WithFirstPanic({TextAt(exit, "failure")}, exit).message + "\"";
-  if (exit.contains("code")) return "exited with " + DumpJson(exit["code"]);
+    return Format("logged \"{}\"", WithFirstPanic({TextAt(exit, "failure")}, exit).message);
+  if (exit.contains("code")) return Format("exited with {}", DumpJson(exit["code"]));
   const Json& signal = At(exit, "signal");
-  return signal.is_number_integer() ? "died of " + NameOfSignal(signal.get<int>()) : "ended";
+  return signal.is_number_integer() ? Format("died of {}", NameOfSignal(signal.get<int>()))
+                                    : "ended";
 }
 
 /// A fault that is over may still be the cause, if the server had to start again after it.
 std::string WithoutActiveFaults(const History& history, const std::string& node, Position exit) {
   std::string point;
-  const std::string blow = LastBlowTo(history, node, exit, &point);
-  if (blow.empty() || !point.empty()) return "No fault was active. ";
-  return "It had started again " + blow + ". ";
+  const std::string crash = LastCrashTo(history, node, exit, &point);
+  if (crash.empty() || !point.empty()) return "No fault was active. ";
+  return Format("It had started again {}. ", crash);
 }
 
 Anomaly CrashAnomaly(const History& history, const FaultMoment& event, const Json& exit) {
   const std::string node = TextAt(exit, "node"), log = TextAt(exit, "log");
-  const std::string file = "nodes/" + node + "/" + TextAt(exit, "file");
+  const std::string file = Format("nodes/{}/{}", node, TextAt(exit, "file"));
   std::vector<std::string> active;
   for (const Json& fault : ListAt(exit, "active")) {
     if (fault.is_string()) active.push_back(fault.get<std::string>());
@@ -49,24 +51,24 @@ Anomaly CrashAnomaly(const History& history, const FaultMoment& event, const Jso
   Anomaly anomaly;
   anomaly.name = "crashed";
   std::string& text = anomaly.explanation;
-  text = "The server of " + node + " " + HowItEnded(exit) + ", " + Duration(event.time) +
-         " into the run.\n";
+  text = Format("The server of {} {}, {} into the run.\n", node, HowItEnded(exit),
+                Duration(event.time));
   text += active.empty() ? WithoutActiveFaults(history, node, event.position)
-                         : "The active faults do not explain that: " + Join(active) + ". ";
+                         : Format("The active faults do not explain that: {}. ", Join(active));
   if (!active.empty() && exit.contains("memory-error")) {
     text += "They could excuse an orderly exit at most, and this is a memory error. ";
   }
   text += LastPlaceOn(history, node, event.position);
-  text += log.empty() ? "It wrote nothing to " + file + "."
-                      : (exit.contains("failure") ? "From " : "The end of ") + file + ":\n" + log;
+  text += log.empty()
+              ? Format("It wrote nothing to {}.", file)
+              : Format("{} {}:\n{}", exit.contains("failure") ? "From" : "The end of", file, log);
   if (exit.contains("backtrace")) text += "\nBacktrace:";
   int depth = 0;
   for (const Json& frame : ListAt(exit, "backtrace")) {
-    if (frame.is_string())
-      text += "\n  #" + std::to_string(depth++) + " " + frame.get<std::string>();
+    if (frame.is_string()) text += Format("\n  #{} {}", depth++, frame.get<std::string>());
   }
   if (exit.contains("core")) {
-    text += "\nCore file: nodes/" + node + "/" + TextAt(exit, "core") + " in the run's data folder";
+    text += Format("\nCore file: nodes/{}/{} in the run's data folder", node, TextAt(exit, "core"));
   }
   anomaly.detail = exit;
   anomaly.detail.erase("log");
@@ -79,7 +81,7 @@ Json NeedsOfCrash(const CrashName& name, const Json& exit) {
   if (name.message.empty() && name.frames.empty()) {
     const Json& signal = At(exit, "signal");
     context.ending = signal.is_number_integer() ? NameOfSignal(signal.get<int>())
-                                                : "exit " + DumpJson(At(exit, "code"));
+                                                : Format("exit {}", DumpJson(At(exit, "code")));
   }
   Json needs;
   AddContext(context, &needs);
@@ -123,7 +125,7 @@ std::string WithTimes(const std::map<std::string, uint64_t>& counts) {
   std::vector<std::string> texts;
   texts.reserve(counts.size());
   for (const auto& [text, n] : counts)
-    texts.push_back(text + (n > 1 ? " " + Grouped(n) + " times" : ""));
+    texts.push_back(text + (n > 1 ? Format(" {} times", Grouped(n)) : ""));
   return Join(texts);
 }
 
@@ -162,13 +164,14 @@ void ExplainMissingNodes(const History& history, CheckResult* recovery) {
     const FailedStarts starts = FailedStartsOf(history, node);
     const bool cannot_start = starts.count >= kFewestFailedStarts;
     std::string point;
-    const std::string blow = LastBlowTo(history, node, starts.first_crash, &point);
+    const std::string crash = LastCrashTo(history, node, starts.first_crash, &point);
     if (!cannot_start && point.empty()) continue;
     std::string text = node + (cannot_start ? " cannot start" : " does not serve again");
-    text += blow.empty() ? ".\n" : " " + blow + ".\n";
+    text += crash.empty() ? ".\n" : Format(" {}.\n", crash);
     if (cannot_start) {
-      text += "Since its last answer, its server ended " + Grouped(starts.count) +
-              " times unexpectedly, and at last it " + starts.last + ". ";
+      text += Format(
+          "Since its last answer, its server ended {} times unexpectedly, and at last it {}. ",
+          Grouped(starts.count), starts.last);
       anomaly.detail["failed-starts"] = starts.count;
     }
     if (!point.empty()) anomaly.detail["point"] = point;
@@ -189,28 +192,30 @@ std::optional<CheckResult> JudgeCrashes(const History& history) {
   for (const RecordedExit& event : history.course().exits) {
     const Json& exit = event.value;
     const std::string& node = event.node;
-    if (event.cause == RecordedExit::kFault) ++explained[node + " under " + TextAt(exit, "fault")];
-    if (event.cause == RecordedExit::kDesign) ++explained[node + " by design"];
+    if (event.cause == RecordedExit::kFault)
+      ++explained[Format("{} under {}", node, TextAt(exit, "fault"))];
+    if (event.cause == RecordedExit::kDesign) ++explained[Format("{} by design", node)];
     if (event.cause == RecordedExit::kInterrupted) ++explained[node + kAfterOurEintr];
     if (event.cause == RecordedExit::kEnvironment) ++starved[node];
     if (event.cause == RecordedExit::kOutside) ++killed[node];
     if (event.cause != RecordedExit::kCrash) continue;
     ++result.anomaly_count;
-    ++crashed[node + " " + HowItEnded(exit)];
+    ++crashed[Format("{} {}", node, HowItEnded(exit))];
     shown.Add(history, event, exit, &result.anomalies);
   }
   if (!crashed.empty()) {
     result.verdict = Verdict::kInvalid;
-    result.reason = "crashed: " + WithTimes(crashed);
+    result.reason = Format("crashed: {}", WithTimes(crashed));
   } else if (!starved.empty()) {
     result.verdict = Verdict::kUnknown;
-    result.reason = "the disk of the run was full, which ended " + WithTimes(starved);
+    result.reason = Format("the disk of the run was full, which ended {}", WithTimes(starved));
   } else if (!killed.empty()) {
     result.verdict = Verdict::kUnknown;
-    result.reason = "a SIGKILL that Cleave did not send ended " + WithTimes(killed) +
-                    "; see whether this machine ran out of memory";
+    result.reason = Format(
+        "a SIGKILL that Cleave did not send ended {}; see whether this machine ran out of memory",
+        WithTimes(killed));
   } else if (!explained.empty()) {
-    result.reason = "every exit is explained: " + WithTimes(explained);
+    result.reason = Format("every exit is explained: {}", WithTimes(explained));
   } else {
     return std::nullopt;
   }

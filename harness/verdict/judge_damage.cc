@@ -2,6 +2,7 @@
 // looked at that node must say so.
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/run_course.h"
@@ -35,11 +36,11 @@ std::optional<CheckResult> JudgeDamagedNodes(const RunFacts& facts) {
   }
   if (unread.empty()) return std::nullopt;
   const Unchecked gap = {CheckEnding::kDoesNotApply,
-                         "the data of " + Join({unread.begin(), unread.end()}),
+                         Format("the data of {}", Join({unread.begin(), unread.end()})),
                          "the server ran on with a damaged file, and no final read shows its copy"};
   CheckResult result;
   result.applies = false;
-  result.reason = "not checked: " + gap.Words();
+  result.reason = Format("not checked: {}", gap.Words());
   result.unchecked = {gap};
   return result;
 }

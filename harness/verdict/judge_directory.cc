@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/findings/accepted.h"
@@ -46,10 +47,10 @@ class DirectoryJudge {
     Decide();
     check_.judged_data = record_.states > 0;
     check_.anomaly_count = check_.anomalies.size();
-    summary_.tested = "directory, " + CountOf(record_.calls, "call") + " and " +
-                      CountOf(record_.lines, "line") + " of --run, " +
-                      CountOf(record_.states, "state") + " in " +
-                      Duration(static_cast<int64_t>(record_.milliseconds) * 1'000'000);
+    summary_.tested =
+        Format("directory, {} and {} of --run, {} in {}", CountOf(record_.calls, "call"),
+               CountOf(record_.lines, "line"), CountOf(record_.states, "state"),
+               Duration(static_cast<int64_t>(record_.milliseconds) * 1'000'000));
     Judgement judgement = {check_.verdict, {check_}};
     if (!test_.error.empty()) {
       judgement.results.push_back({"environment", Verdict::kUnknown, test_.error, {}, 0, {}});
@@ -69,19 +70,19 @@ class DirectoryJudge {
   }
 
   void JudgeFailedRun(const RecordedCommand& run) {
-    const std::string subject = SubjectOf(run, test_.options) + " " + run.Ending();
+    const std::string subject = Format("{} {}", SubjectOf(run, test_.options), run.Ending());
     if (record_.runs_elsewhere) {
       return End(Verdict::kUnknown,
-                 subject + " on Cleave's disk, but not in an ordinary directory.",
+                 Format("{} on Cleave's disk, but not in an ordinary directory.", subject),
                  "{data} is a file system of its own, so make new files there or in $TMPDIR" +
                      run.Quote());
     }
-    const std::string words = subject + " without any fault.";
+    const std::string words = Format("{} without any fault.", subject);
     const char* const name = run.assertion.empty() ? kCommandFailed : kAssertionFailed;
-    check_.anomalies.push_back({name, words + "\n" + run.said, {}, kNoKey, nullptr});
+    check_.anomalies.push_back({name, Format("{}\n{}", words, run.said), {}, kNoKey, nullptr});
     summary_.anomaly = 1;
     summary_.consequence = "No crash was tried.";
-    End(Verdict::kInvalid, words, run.Option() + " failed");
+    End(Verdict::kInvalid, words, Format("{} failed", run.Option()));
   }
 
   /// Returns whether any is not accepted.
@@ -96,13 +97,13 @@ class DirectoryJudge {
         failed += one.states;
       }
     }
-    if (!accepted_.empty()) summary_.caveat = "--known has accepted " + Join(accepted_) + ".";
+    if (!accepted_.empty()) summary_.caveat = Format("--known has accepted {}.", Join(accepted_));
     if (check_.anomalies.empty()) return false;
-    const std::string reason = "the check failed on " + Grouped(failed) + " of " +
-                               CountOf(std::max(failed, record_.states), "state") + ", for " +
-                               CountOf(check_.anomalies.size(), "cause");
+    const std::string reason = Format("the check failed on {} of {}, for {}", Grouped(failed),
+                                      CountOf(std::max(failed, record_.states), "state"),
+                                      CountOf(check_.anomalies.size(), "cause"));
     summary_.anomaly = 1;
-    summary_.consequence = "T" + reason.substr(1) + ".";
+    summary_.consequence = Format("T{}.", reason.substr(1));
     End(Verdict::kInvalid, WhatHappened(check_.anomalies[0].explanation), reason);
     return true;
   }
@@ -113,13 +114,13 @@ class DirectoryJudge {
     if (const std::optional<CrashFinding>& state = record_.undecided) {
       check_.data["undecided"] = DetailOfCrash(*state);
       return End(Verdict::kUnknown, state->headline,
-                 state->crash + " " + AnswerInFinding(*state) + " " + KeptStateLine(*state));
+                 Format("{} {} {}", state->crash, AnswerInFinding(*state), KeptStateLine(*state)));
     }
     if (!test_.error.empty() || test_.interrupted) {
       return End(Verdict::kUnknown, "The test did not come to its end.", "it did not finish");
     }
     if (!record_.stopped_run.empty()) {
-      return End(Verdict::kUnknown, "Cleave stopped --run when " + record_.stopped_run + ".",
+      return End(Verdict::kUnknown, Format("Cleave stopped --run when {}.", record_.stopped_run),
                  "the rest of --run was not tried; make it shorter, or raise --time-limit");
     }
     if (record_.changes == 0) {
@@ -146,14 +147,14 @@ class DirectoryJudge {
   void Pass() {
     const std::string states = CountOf(record_.states, "state");
     std::string headline = test_.options.dump.empty() ? "Your check passed" : "Your dump was right";
-    headline += record_.complete ? " on all " + states + " that Cleave made"
-                                 : " on the " + states + " for which there was time";
+    headline += record_.complete ? Format(" on all {} that Cleave made", states)
+                                 : Format(" on the {} for which there was time", states);
     if (!accepted_.empty())
-      headline += ", apart from " + CountOf(accepted_.size(), "known finding");
+      headline += Format(", apart from {}", CountOf(accepted_.size(), "known finding"));
     if (record_.accepts_start) headline += ", but durability was not checked";
     check_.unchecked = UncheckedOfDirectory(record_);
     for (const Unchecked& one : check_.unchecked) summary_.unchecked.push_back(one.Words());
-    End(Verdict::kValid, headline + ".", "the check passed on " + states);
+    End(Verdict::kValid, headline + ".", Format("the check passed on {}", states));
   }
 
   Omissions LeftOut() const {

@@ -6,6 +6,7 @@
 #include "checkers/run/failovers.h"
 #include "checkers/words.h"
 #include "harness/base/duration.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
 #include "harness/history/anomalies.h"
@@ -71,10 +72,11 @@ uint64_t FaultsOnLeader(const History& history, const Leaders& leaders) {
 std::string LeaderWords(const Leaders& leaders) {
   const auto& named = leaders.named();
   if (named.empty()) return leaders.recorded() ? "no leader is known" : "no leader was recorded";
-  if (leaders.grouped()) return "the groups had " + NumberOf("leader change", leaders.changes());
-  if (named.size() == 1) return "only " + named[0].node + " led";
-  return "the leader changed " + NumberOf("time", named.size() - 1) + ", from " + named[0].node +
-         " at first to " + named.back().node + " at last";
+  if (leaders.grouped())
+    return Format("the groups had {}", NumberOf("leader change", leaders.changes()));
+  if (named.size() == 1) return Format("only {} led", named[0].node);
+  return Format("the leader changed {}, from {} at first to {} at last",
+                NumberOf("time", named.size() - 1), named[0].node, named.back().node);
 }
 
 /// The steps of the schedule that waited in vain.
@@ -87,7 +89,7 @@ std::vector<Json> VainWaits(const History& history) {
 }
 
 std::string ToKeysOf(const Outage& outage) {
-  return outage.key.empty() ? "" : " to some keys, such as " + outage.key + ",";
+  return outage.key.empty() ? "" : Format(" to some keys, such as {},", outage.key);
 }
 
 /// Adds an anomaly for each limit that the failover exceeds.
@@ -99,14 +101,14 @@ void HoldToLimits(const Failover& failover, bool same_leader, const TestOptions&
     anomaly.name = name;
     const std::string at = Duration(failover.begin);
     anomaly.explanation = failover.unexplained
-                              ? "From " + at + " on, " + what
-                              : "After the fault at " + at + " (" + failover.cause + "), " + what;
+                              ? Format("From {} on, {}", at, what)
+                              : Format("After the fault at {} ({}), {}", at, failover.cause, what);
   };
   if (options.max_rto > 0 && failover.writes.length > options.max_rto) {
-    add("rto-exceeded", "no write" + ToKeysOf(failover.writes) + " was acknowledged for " +
-                            Duration(failover.writes.length) + " from " +
-                            Duration(failover.writes.begin) + " on, and --max-rto allows " +
-                            Duration(options.max_rto) + ".");
+    add("rto-exceeded",
+        Format("no write{} was acknowledged for {} from {} on, and --max-rto allows {}.",
+               ToKeysOf(failover.writes), Duration(failover.writes.length),
+               Duration(failover.writes.begin), Duration(options.max_rto)));
   }
   if (options.max_rpo.empty() || failover.lost.value_or(0) == 0) return;
   const LossLimit limit = ParseLossLimit(options.max_rpo);
@@ -114,11 +116,14 @@ void HoldToLimits(const Failover& failover, bool same_leader, const TestOptions&
   const int64_t span = std::max(failover.last_lost, failover.begin) - failover.first_lost;
   const uint64_t lost = failover.lost.value_or(0);
   if (same_leader) {
-    add("rpo-exceeded", "the store lost " + NumberOf("acknowledged write", lost) +
-                            " without a failover, and --max-rpo allows losses only in failovers.");
+    add("rpo-exceeded",
+        Format(
+            "the store lost {} without a failover, and --max-rpo allows losses only in failovers.",
+            NumberOf("acknowledged write", lost)));
   } else if (limit.writes >= 0 ? std::cmp_greater(lost, limit.writes) : span >= limit.time) {
-    add("rpo-exceeded", "the store lost " + NumberOf("acknowledged write", lost) + " within " +
-                            Duration(span) + ", and --max-rpo allows " + options.max_rpo + ".");
+    add("rpo-exceeded",
+        Format("the store lost {} within {}, and --max-rpo allows {}.",
+               NumberOf("acknowledged write", lost), Duration(span), options.max_rpo));
   }
 }
 
@@ -127,7 +132,7 @@ void HoldToLimits(const Failover& failover, bool same_leader, const TestOptions&
 std::string NoteOnOutage(const Failover& longest, std::optional<int64_t> timed) {
   std::string words;
   if (!timed || *timed < longest.writes.length) {
-    words += "; the longest outage began at " + Duration(longest.writes.begin);
+    words += Format("; the longest outage began at {}", Duration(longest.writes.begin));
     words += ", and the table of failovers has none that is as long";
   }
   const bool reads_went_on = longest.reads.length < longest.writes.length / 10 * 9;
@@ -208,33 +213,35 @@ std::optional<CheckResult> ResultOfFailovers(const History& history, const TestR
   // after a fault, another node may have led without being named.
   const uint64_t hits = leaders.changes() == 0 ? FaultsOnLeader(history, leaders) : 0;
   if (hits > 0 && !leaders.grouped()) {
-    result.reason = "the store named only " + leaders.named()[0].node + " as leader";
+    result.reason = Format("the store named only {} as leader", leaders.named()[0].node);
   }
   if (hits > 0 && options.failovers == 0) {
-    result.data["warning"] = NumberOf("fault", hits) +
-                             " hit the leader, but no other one was named, so no failover was "
-                             "measured. --failovers N keeps each fault until another node leads";
+    result.data["warning"] = Format(
+        "{} hit the leader, but no other one was named, so no failover was measured. --failovers N "
+        "keeps each fault until another node leads",
+        NumberOf("fault", hits));
   }
   if (options.failovers > 0) result.data["asked"] = options.failovers;
   result.data["changes"] = leaders.changes();
   if (options.max_rto > 0) longest = longest_of_run;
   if (!rows.empty() || longest->writes.length > 0) {
-    result.reason += "; writes" + ToKeysOf(longest->writes) + " were down for up to " +
-                     Duration(longest->writes.length) + NoteOnOutage(*longest, timed);
+    result.reason += Format("; writes{} were down for up to {}{}", ToKeysOf(longest->writes),
+                            Duration(longest->writes.length), NoteOnOutage(*longest, timed));
     result.data["writes-down-ms"] = static_cast<double>(longest->writes.length) / 1e6;
   }
   if (!rows.empty()) {
     const std::vector<std::string> timers = ChangedTimers(options);
     if (!timers.empty()) result.data["changed-timers"] = timers;
     if (counted) result.data["lost-writes"] = lost;
-    if (lost > 0) result.reason += ", and " + NumberOf("acknowledged write", lost) + " got lost";
+    if (lost > 0)
+      result.reason += Format(", and {} got lost", NumberOf("acknowledged write", lost));
   }
   if (result.anomaly_count > 0) {
     result.verdict = Verdict::kInvalid;
   } else if (failovers < std::max<int64_t>(options.failovers, !options.max_rpo.empty())) {
     result.verdict = Verdict::kVacuous;
-    result.reason += "; " + std::to_string(failovers) + " of " +
-                     NumberOf("failover", std::max(options.failovers, 1)) + " came about";
+    result.reason += Format("; {} of {} came about", failovers,
+                            NumberOf("failover", std::max(options.failovers, 1)));
   } else if (options.max_rto > 0 && !recovered) {
     result.verdict = Verdict::kVacuous;
     result.reason += "; --max-rto needs a fault after which writes succeed again";
@@ -293,7 +300,7 @@ void AcceptBoundedLosses(const RunFacts& facts, const CheckResult& failovers, Ju
   first.reason += ", which --max-rpo accepts";
   first.anomalies.clear();
   first.anomaly_count = 0;
-  earlier->proven = "no failover lost more than --max-rpo " + limit;
+  earlier->proven = Format("no failover lost more than --max-rpo {}", limit);
 }
 
 std::optional<CheckResult> JudgeSchedule(const RunFacts& facts) {
@@ -302,7 +309,7 @@ std::optional<CheckResult> JudgeSchedule(const RunFacts& facts) {
   const bool cut_short = test.interrupted || (!test.violation.empty() && !test.options.keep_going);
   if (waits.empty() || cut_short || facts.run.history.operations().empty()) return {};
   CheckResult result;
-  result.reason = NumberOf("step", waits.size()) + " waited in vain";
+  result.reason = Format("{} waited in vain", NumberOf("step", waits.size()));
   std::vector<std::string> texts;
   for (const Json& wait : waits) {
     texts.push_back(TextAt(wait, "waited"));

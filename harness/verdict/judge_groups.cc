@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/run_course.h"
@@ -82,7 +83,7 @@ std::optional<CheckResult> JudgeGroups(const RunFacts& facts) {
     result.data["groups"].push_back(
         {{"name", group.name}, {"members", group.members}, {"turns", count}});
     if (count == 0) spared.push_back(group.name);
-    if (count > 0) attacked.push_back(group.name + " had " + CountOf(count, "turn"));
+    if (count > 0) attacked.push_back(Format("{} had {}", group.name, CountOf(count, "turn")));
   }
   result.reason =
       CountOf(shape.groups.size(), "replica group") + (learnt ? ", learnt from the disks" : "");
@@ -92,12 +93,12 @@ std::optional<CheckResult> JudgeGroups(const RunFacts& facts) {
   if (spared.empty() || spans.empty()) return result;
   if (const size_t all = spared.size(); all > kMostNamedGroups) {
     spared.resize(kMostNamedGroups);
-    spared.back() = "and " + Grouped(all - kMostNamedGroups + 1) + " more";
+    spared.back() = Format("and {} more", Grouped(all - kMostNamedGroups + 1));
   }
-  result.unchecked = {
-      {CheckEnding::kDoesNotApply, "failovers of " + Join(spared), "no fault gave them a turn"}};
+  result.unchecked = {{CheckEnding::kDoesNotApply, Format("failovers of {}", Join(spared)),
+                       "no fault gave them a turn"}};
   if (spared.size() == 1) result.unchecked[0].cause = "no fault gave it a turn";
-  result.reason += "; not checked: " + result.unchecked[0].Words();
+  result.reason += Format("; not checked: {}", result.unchecked[0].Words());
   return result;
 }
 

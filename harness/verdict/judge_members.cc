@@ -4,6 +4,7 @@
 #include <set>
 
 #include "checkers/run/commonest_error.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/run_course.h"
@@ -132,7 +133,7 @@ std::string TimeoutsOf(const std::vector<MemberStep>& steps) {
   std::vector<std::string> texts;
   texts.reserve(timeouts.size());
   for (const auto& [step, count] : timeouts) {
-    texts.push_back("\"" + step + "\" timed out " + CountOf(count, "time"));
+    texts.push_back(Format("\"{}\" timed out {}", step, CountOf(count, "time")));
   }
   return Join(texts);
 }
@@ -151,11 +152,11 @@ std::optional<CheckResult> JudgeMembers(const RunFacts& facts) {
   const auto never_joined = [&](const std::string& node, const char* circumstances,
                                 const std::string& answer, Position position) {
     result.verdict = Verdict::kInvalid;
-    result.reason = node + " could never join again, although \"join\" had worked before";
+    result.reason = Format("{} could never join again, although \"join\" had worked before", node);
     Anomaly& anomaly = result.anomalies.emplace_back();
     anomaly.name = "did-not-recover";
     anomaly.explanation =
-        result.reason + ".\n" + circumstances + " The last attempt said: " + answer;
+        Format("{}.\n{} The last attempt said: {}", result.reason, circumstances, answer);
     anomaly.detail = {{"node", node}, {"event", position}};
     result.anomaly_count = 1;
   };

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/checks.h"
@@ -50,8 +51,8 @@ Exchanged ValuesExchanged(const History& history, const Operation& op) {
 /// The first operation that has seen data from before the run. A bug can garble a value too, so
 /// without `old_files` only a key counts to which nothing was sent, and a value that no key got.
 /// `keys` gets each key that has shown a value before it was sent.
-std::optional<size_t> FirstSightOfOldData(const RunFacts& facts, bool old_files,
-                                          std::set<KeyId>* keys) {
+std::optional<size_t> FirstReadOfOldData(const RunFacts& facts, bool old_files,
+                                         std::set<KeyId>* keys) {
   const WorkloadInfo* const info = FindWorkload(facts.test.options.workload);
   const std::string type = info != nullptr ? info->make({}).interface : "";
   const auto reads =
@@ -112,7 +113,7 @@ std::optional<CheckResult> JudgePrivateFiles(const RunFacts& facts) {
   const bool invalid = WorstOf(facts.earlier.results) == Verdict::kInvalid;
   const History& history = facts.run.history;
   std::set<KeyId> keys;
-  if (const auto op = invalid ? FirstSightOfOldData(facts, !names.empty(), &keys) : std::nullopt) {
+  if (const auto op = invalid ? FirstReadOfOldData(facts, !names.empty(), &keys) : std::nullopt) {
     // Old data may differ between the nodes, but it removes nothing and stops no server.
     const auto covers = [keys, &history](const CheckResult& check, const Anomaly& anomaly) {
       const AnomalyInfo info = AnomalyNamed(anomaly.name);
@@ -127,12 +128,12 @@ std::optional<CheckResult> JudgePrivateFiles(const RunFacts& facts) {
     facts.doubts->push_back({"old data may be the cause, see private-files", covers});
     result.verdict = Verdict::kUnknown;
     words.push_back(
-        "the store seems to have begun with old data, because no client had sent the "
-        "value of `" +
-        history.Describe(*op) + "`. Add its place to \"data_paths\"");
+        Format("the store seems to have begun with old data, because no client had sent the value "
+               "of `{}`. Add its place to \"data_paths\"",
+               history.Describe(*op)));
   }
   if (!names.empty()) {
-    words.push_back("the servers wrote to " + Join(names) + ", where they saw your old files");
+    words.push_back(Format("the servers wrote to {}, where they saw your old files", Join(names)));
   }
   const std::string substitute = NoteOnSubstitute(facts.run.directory);
   if (!substitute.empty()) words.push_back(substitute);
@@ -144,8 +145,10 @@ std::optional<CheckResult> JudgePrivateFiles(const RunFacts& facts) {
 std::string NoteOnSubstitute(const std::filesystem::path& run) {
   const std::optional<ViewRecord> view = ViewRecord::Read(run / "nodes/n1");
   if (!view || view->substitute.empty()) return "";
-  return "the kernel refuses " + view->substitute +
-         ". So each node has a copy of your folder, and your other files are read-only";
+  return Format(
+      "the kernel refuses {}. So each node has a copy of your folder, and your other files are "
+      "read-only",
+      view->substitute);
 }
 
 }  // namespace cleave

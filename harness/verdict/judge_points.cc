@@ -3,6 +3,7 @@
 #include <set>
 
 #include "checkers/words.h"
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/faults/log_stalls.h"
 #include "harness/history/run_course.h"
@@ -40,8 +41,9 @@ std::optional<CheckResult> SummarizePoints(const History& history) {
   if (places.empty()) return std::nullopt;
   result.data = {{"strikes", places.size()}, {"struck", points}, {"seen", seen}};
   if (places.size() > 1) {
-    result.reason = NumberOf("strike", places.size()) + " at " + NumberOf("point", points.size());
-    if (seen > points.size()) result.reason += " of " + std::to_string(seen);
+    result.reason =
+        Format("{} at {}", NumberOf("strike", places.size()), NumberOf("point", points.size()));
+    if (seen > points.size()) result.reason += Format(" of {}", seen);
     result.reason += "; the last: ";
   }
   result.reason += places.back();
@@ -55,8 +57,8 @@ std::optional<CheckResult> SummarizeLogStalls(const RunFacts& facts) {
   CheckResult result;
   result.data = {{"stalls", stalls.size()}, {"lines", kinds}};
   if (!stalls.empty()) {
-    result.reason =
-        NumberOf("stall", stalls.size()) + " at " + NumberOf("kind", kinds.size()) + " of log line";
+    result.reason = Format("{} at {} of log line", NumberOf("stall", stalls.size()),
+                           NumberOf("kind", kinds.size()));
     return result;
   }
   for (const FaultSpan& span : facts.run.history.course().faults) {
@@ -76,18 +78,18 @@ std::string LastPlaceOn(const History& history, const std::string& node, Positio
     const Json& evidence = EvidenceOfPlace(span);
     text.clear();
     if (evidence.is_null()) continue;
-    text = "Before that, " + TextAt(evidence, "place") + ". ";
+    text = Format("Before that, {}. ", TextAt(evidence, "place"));
     std::vector<std::string> calls;
     for (const Json& call : ListAt(evidence, "last-calls")) {
       if (call.is_string()) calls.push_back(call.get<std::string>());
     }
-    if (!calls.empty()) text += "Its last calls then were: " + Join(calls) + ". ";
+    if (!calls.empty()) text += Format("Its last calls then were: {}. ", Join(calls));
   }
   return text;
 }
 
-std::string LastBlowTo(const History& history, const std::string& node, Position before,
-                       std::string* point) {
+std::string LastCrashTo(const History& history, const std::string& node, Position before,
+                        std::string* point) {
   std::string text;
   for (const FaultSpan& span : history.course().faults) {
     if (!HadStruck(span, node, before)) continue;
@@ -97,9 +99,9 @@ std::string LastBlowTo(const History& history, const std::string& node, Position
     if (evidence.is_null() && !restarts) continue;
     *point = TextAt(evidence, "point");
     const std::string place = TextAt(evidence, "place");
-    text = place.empty()                   ? "after the fault " + span.fault
-           : place.starts_with(node + " ") ? "after it" + place.substr(node.size())
-                                           : "after this fault: " + place;
+    text = place.empty()                   ? Format("after the fault {}", span.fault)
+           : place.starts_with(node + " ") ? Format("after it{}", place.substr(node.size()))
+                                           : Format("after this fault: {}", place);
     if (At(span.injected, "returns") == "same-pid")
       text += ", with its old process id, as in a container";
   }

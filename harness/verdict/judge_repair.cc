@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/convergence.h"
@@ -19,10 +20,10 @@ Json JsonOfDisagreement(const Disagreement& seen) {
 std::string WordsOfDisagreement(const Json& seen) {
   if (CountAt(seen, "compared") == 0) return "could not be compared";
   const std::string all = CountOf(CountAt(seen, "compared"), "object");
-  if (CountAt(seen, "differing") == 0) return "agreed on " + all;
+  if (CountAt(seen, "differing") == 0) return Format("agreed on {}", all);
   const std::string example = TextAt(seen, "example");
-  return "differed in " + Grouped(CountAt(seen, "differing")) + " of " + all +
-         (example.empty() ? "" : ", such as " + example);
+  return Format("differed in {} of {}{}", Grouped(CountAt(seen, "differing")), all,
+                example.empty() ? "" : Format(", such as {}", example));
 }
 
 }  // namespace
@@ -41,8 +42,9 @@ std::optional<CheckResult> JudgeRepair(const RunFacts& facts) {
   const Json& record = result.data = marks.front().get().value;
   const std::string failure = TextAt(record, "failure");
   if (failure.empty()) {
-    result.reason = "before the repair, the replicas " + WordsOfDisagreement(At(record, "before")) +
-                    "; afterwards they " + WordsOfDisagreement(At(record, "after"));
+    result.reason =
+        Format("before the repair, the replicas {}; afterwards they {}",
+               WordsOfDisagreement(At(record, "before")), WordsOfDisagreement(At(record, "after")));
     return result;
   }
   // Under a stronger promise, the clients' answers must be right without any repair.

@@ -7,6 +7,7 @@
 #include <fstream>
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/read_file.h"
 #include "harness/base/words.h"
@@ -27,8 +28,8 @@ constexpr size_t kMostQuotedKinds = 6;
 std::string SentenceOfKind(const ResponseKind& kind) {
   const std::string nodes = Join({kind.nodes.begin(), kind.nodes.end()});
   const std::string& mend = kind.understood.mend;
-  return "\"" + kind.field + "\", " + CountOf(kind.count, "time") + " on " + nodes + " (" +
-         kind.understood.words + "): " + kind.Quote() + (mend.empty() ? "" : "; " + mend);
+  return Format("\"{}\", {} on {} ({}): {}{}", kind.field, CountOf(kind.count, "time"), nodes,
+                kind.understood.words, kind.Quote(), mend.empty() ? "" : "; " + mend);
 }
 
 /// Whether the file does not fit a response that a check needs.
@@ -68,11 +69,12 @@ std::string QuoteWithoutNumbers(ResponseKind kind) {
 
 std::string SentenceOfOperations(const ResponseKind& kind, const std::vector<std::string>& events) {
   const std::string who =
-      events.empty() ? CountOf(kind.count, "other request") + " of \"" + kind.field + "\""
+      events.empty() ? Format("{} of \"{}\"", CountOf(kind.count, "other request"), kind.field)
                      : (events.size() == 1 ? "event " : "events ") + Shorten(Join(events), 40);
-  if (kind.understood.grade == Understanding::kNoResponse) return who + ": " + kind.Quote();
-  return who + " got a response like `" + QuoteWithoutNumbers(kind) +
-         "`, understood as: " + kind.understood.words;
+  if (kind.understood.grade == Understanding::kNoResponse)
+    return Format("{}: {}", who, kind.Quote());
+  return Format("{} got a response like `{}`, understood as: {}", who, QuoteWithoutNumbers(kind),
+                kind.understood.words);
 }
 
 /// A repeated write brings back an old value, or counts twice. It removes nothing.
@@ -137,13 +139,16 @@ void DoubtGuesses(const RunFacts& facts, const ResponseKinds& kinds, CheckResult
   const bool passes = std::max(result->verdict, WorstOf(facts.earlier.results)) == Verdict::kValid;
   if (first == kinds.end() || !passes || !PassDependsOnGuess(facts, kinds)) return;
   result->verdict = Verdict::kUnknown;
-  result->reason = "the run passes only by the guess of `init` that a response such as `" +
-                   first->Quote() + "` is no acknowledgement; " + first->understood.mend;
+  result->reason = Format(
+      "the run passes only by the guess of `init` that a response such as `{}` is no "
+      "acknowledgement; {}",
+      first->Quote(), first->understood.mend);
   for (const ResponseKind& kind : kinds) {
     if (!MayAcknowledge(kind)) continue;
-    result->unchecked.push_back({CheckEnding::kUnfinished,
-                                 CountOf(kind.count, "response") + " to \"" + kind.field + "\"",
-                                 "`" + kind.Quote() + "` may be an acknowledgement"});
+    result->unchecked.push_back(
+        {CheckEnding::kUnfinished,
+         Format("{} to \"{}\"", CountOf(kind.count, "response"), kind.field),
+         Format("`{}` may be an acknowledgement", kind.Quote())});
   }
 }
 
@@ -177,8 +182,8 @@ CheckResult JudgeResponseKinds(const ResponseKinds& kinds, bool in_trouble) {
     if (hides || DeservesNote(kinds, kind, in_trouble)) noted.push_back(&kind);
     if (!hides) continue;
     result.unchecked.push_back({CheckEnding::kUnfinished,
-                                CountOf(kind.count, "response") + " to \"" + kind.field + "\"",
-                                "each " + kind.understood.words});
+                                Format("{} to \"{}\"", CountOf(kind.count, "response"), kind.field),
+                                Format("each {}", kind.understood.words)});
   }
   // What the file cannot explain comes first, because the user can mend that.
   std::ranges::stable_sort(noted, std::greater(), [](const ResponseKind* kind) {
@@ -192,10 +197,10 @@ CheckResult JudgeResponseKinds(const ResponseKinds& kinds, bool in_trouble) {
   for (const ResponseKind* kind : noted)
     result.data["lint"].push_back({{"text", SentenceOfKind(*kind)}});
 
-  result.reason = "the report shows how " + CountOf(responses, "response") + " were understood";
+  result.reason = Format("the report shows how {} were understood", CountOf(responses, "response"));
   if (!result.unchecked.empty()) {
     result.verdict = Verdict::kUnknown;
-    result.reason = "the target file does not fit " + result.unchecked.front().subject;
+    result.reason = Format("the target file does not fit {}", result.unchecked.front().subject);
   }
   if (!noted.empty() && (in_trouble || !result.unchecked.empty())) {
     result.reason += "; `cleave doctor FILE` makes a dry run of the file";
@@ -216,7 +221,7 @@ std::optional<CheckResult> JudgeResponses(const RunFacts& facts) {
   DoubtGuesses(facts, kinds, &result);
   if (kinds.empty()) {
     result.verdict = Verdict::kUnknown;
-    result.reason = std::string(kResponsesFile) + " is damaged";
+    result.reason = Format("{} is damaged", kResponsesFile);
   }
   const bool matters = result.verdict != Verdict::kValid || result.data.contains("lint");
   if (!matters && std::ranges::none_of(kinds, &ResponseKind::of_client)) return std::nullopt;
@@ -257,7 +262,7 @@ void QuoteResponses(const RunFacts& facts, const CheckResult& own, Judgement* ea
         // Other sentences cite either the call or the answer, so this one names both.
         const Operation& op = history.operations()[operation];
         events[kind].push_back(std::to_string(op.call) +
-                               (op.ret == kNever ? "…" : "–" + std::to_string(op.ret)));
+                               (op.ret == kNever ? "…" : Format("–{}", op.ret)));
       }
     }
     // A sum or a set may be wrong because of any write, and the anomaly cites none of them.

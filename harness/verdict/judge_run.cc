@@ -8,6 +8,7 @@
 #include "checkers/run/creates.h"
 #include "checkers/run/final_table.h"
 #include "checkers/run/run_checkers.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/anomalies.h"
@@ -77,7 +78,7 @@ std::optional<CheckResult> CompareWithOnline(const RunFacts& facts) {
   // part of it is.
   const bool valid = results.empty() || results.front().verdict == Verdict::kValid;
   return PlainResult(valid ? Verdict::kUnknown : Verdict::kInvalid,
-                     "during the run: " + facts.judges.violation);
+                     Format("during the run: {}", facts.judges.violation));
 }
 
 std::optional<CheckResult> JudgeEnvironment(const RunFacts& facts) {
@@ -117,8 +118,8 @@ std::optional<CheckResult> JudgeCutFinal(const RunFacts& facts) {
   const bool failed = !recovery.missing.empty() || !recovery.unreadable.empty();
   if (!facts.run.workload || failed || recovery.keys_read >= recovery.keys) return {};
   const Unchecked gap = {CheckEnding::kUnfinished,
-                         "the end of " + Grouped(recovery.keys - recovery.keys_read) + " of " +
-                             CountOf(recovery.keys, "key"),
+                         Format("the end of {} of {}", Grouped(recovery.keys - recovery.keys_read),
+                                CountOf(recovery.keys, "key")),
                          "`final` did not finish within --recovery-time"};
   // A user's check may complain of an operation that never ran, so all its anomalies are in doubt.
   const auto covers = [own = facts.run.workload->HasOwnCheck()](const CheckResult& result,
@@ -126,7 +127,7 @@ std::optional<CheckResult> JudgeCutFinal(const RunFacts& facts) {
     return own && result.judged_data;
   };
   facts.doubts->push_back({gap.cause, covers});
-  CheckResult result = PlainResult(Verdict::kUnknown, "not checked: " + gap.Words());
+  CheckResult result = PlainResult(Verdict::kUnknown, Format("not checked: {}", gap.Words()));
   result.unchecked = {gap};
   return result;
 }
@@ -156,12 +157,12 @@ std::optional<CheckResult> JudgeRefusedFunctions(const RunFacts& facts) {
   }
   if (needed && !facts.test.error.empty() && facts.run.history.operations().empty()) {
     const std::string& workload = facts.test.options.workload;
-    names.push_back("the workload " + workload);
+    names.push_back(Format("the workload {}", workload));
     result.unchecked.push_back({CheckEnding::kDoesNotApply, workload, "the server refuses it"});
   }
   if (names.empty()) return {};
   result.applies = false;
-  result.reason = "the server refuses " + Join(names);
+  result.reason = Format("the server refuses {}", Join(names));
   return result;
 }
 
@@ -212,11 +213,11 @@ std::optional<CheckResult> JudgeUnsentFunctions(const RunFacts& facts) {
     };
     if (std::ranges::any_of(history.operations(), calls)) continue;
     const bool planned = std::ranges::contains(facts.test.functions, name);
-    const std::string cause = planned
-                                  ? "the run was too short"
-                                  : "it cannot be checked for " + facts.test.options.consistency;
+    const std::string cause =
+        planned ? "the run was too short"
+                : Format("it cannot be checked for {}", facts.test.options.consistency);
     result.unchecked.push_back({CheckEnding::kDoesNotApply, name, cause});
-    result.reason = Join({workload->name, " sent no ", name, ", because ", cause}, "");
+    result.reason = Format("{} sent no {}, because {}", workload->name, name, cause);
   }
   if (result.unchecked.empty()) return {};
   return result;
@@ -226,7 +227,7 @@ std::string HeadlineOfRefusals(const CheckResult& result) {
   std::vector<std::string> names;
   names.reserve(result.unchecked.size());
   for (const Unchecked& function : result.unchecked) names.push_back(function.subject);
-  return "not checked: " + Join(names);
+  return Format("not checked: {}", Join(names));
 }
 
 std::optional<CheckResult> RequireJudgedData(const RunFacts& facts) {
@@ -240,7 +241,7 @@ std::optional<CheckResult> RequireJudgedData(const RunFacts& facts) {
   }
   return PlainResult(
       Verdict::kVacuous,
-      "nothing has judged the store's data: no model checks the answers, and " + why);
+      Format("nothing has judged the store's data: no model checks the answers, and {}", why));
 }
 
 }  // namespace cleave

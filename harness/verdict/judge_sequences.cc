@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/run_course.h"
@@ -10,7 +11,7 @@
 #include "harness/record/slow_store.h"
 #include "harness/run/faults/membership_action.h"
 #include "harness/verdict/run_checks.h"
-#include "nemesis/sequences/move_strikes.h"
+#include "nemesis/sequences/move_faults.h"
 #include "nemesis/sequences/sequence_guide.h"
 #include "nemesis/sequences/sequences.h"
 
@@ -87,20 +88,20 @@ bool ServedBetween(const History& history, int64_t from, int64_t to) {
 std::string AddTurnsAtMoves(const std::map<std::string, uint64_t>& turns, CheckResult* result) {
   constexpr size_t kMostNamedTurns = 3;
   std::vector<std::string> missed = MoveTour().Names();
-  const std::string all = Grouped(missed.size()) + " strikes at moves";
+  const std::string all = Format("{} strikes at moves", Grouped(missed.size()));
   std::erase_if(missed, [&turns](const std::string& name) { return turns.contains(name); });
   result->data = {{"move-turns", turns}, {"no-turn", missed}};
   result->applies = !turns.empty();
-  if (missed.empty()) return "all " + all + " got a turn";
+  if (missed.empty()) return Format("all {} got a turn", all);
 
-  const std::string subject = Grouped(missed.size()) + " of " + all;
+  const std::string subject = Format("{} of {}", Grouped(missed.size()), all);
   if (const size_t count = missed.size(); count > kMostNamedTurns + 1) {
     missed.resize(kMostNamedTurns);
-    missed.push_back("and " + Grouped(count - kMostNamedTurns) + " more in results.json");
+    missed.push_back(Format("and {} more in results.json", Grouped(count - kMostNamedTurns)));
   }
   result->unchecked.push_back(
-      {CheckEnding::kDoesNotApply, subject, "no turn came for " + Join(missed)});
-  return subject + " got no turn: " + Join(missed);
+      {CheckEnding::kDoesNotApply, subject, Format("no turn came for {}", Join(missed))});
+  return Format("{} got no turn: {}", subject, Join(missed));
 }
 
 }  // namespace
@@ -145,10 +146,10 @@ std::optional<CheckResult> JudgeSequences(const RunFacts& facts) {
   result.applies = false;
   std::vector<std::string> texts;
   for (const auto& [name, count] : refused) {
-    const std::string cause = "the store refused its requests in " + Grouped(count) + " of " +
-                              CountOf(rounds[name], "round");
+    const std::string cause = Format("the store refused its requests in {} of {}", Grouped(count),
+                                     CountOf(rounds[name], "round"));
     result.unchecked.push_back({CheckEnding::kDoesNotApply, name, cause});
-    texts.push_back(Join({name, cause}, ": "));
+    texts.push_back(Format("{}: {}", name, cause));
   }
   if (rounds.contains(kMovesSequence)) texts.push_back(AddTurnsAtMoves(turns, &result));
   result.reason = Join(texts, "; ");

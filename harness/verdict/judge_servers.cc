@@ -2,6 +2,7 @@
 // targets/described/leader_probe.h for the event "term", and user_target.cc for "unclean-stop".
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/run_course.h"
@@ -23,10 +24,11 @@ std::optional<CheckResult> SummarizeStops(const RunFacts& facts) {
   if (stops == 0) return std::nullopt;
 
   CheckResult result;
-  result.reason = "the server of " + Join(std::vector(nodes.begin(), nodes.end())) +
-                  " did not stop within " + Duration(static_cast<int64_t>(limit) * 1'000'000) +
-                  " and was killed (" + CountOf(stops, "unclean stop") +
-                  "); \"stop_timeout\" raises this limit";
+  result.reason = Format(
+      "the server of {} did not stop within {} and was killed ({}); \"stop_timeout\" raises this "
+      "limit",
+      Join(std::vector(nodes.begin(), nodes.end())),
+      Duration(static_cast<int64_t>(limit) * 1'000'000), CountOf(stops, "unclean stop"));
   return result;
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/user_json.h"
 #include "harness/base/words.h"
@@ -33,14 +34,14 @@ struct FateOfStep {
 FateOfStep FateOfAttempt(const Json& completion, const FaultSpan* span) {
   constexpr size_t kLongestError = 200;
   if (const std::string error = TextAt(completion, "error"); !error.empty()) {
-    return {FateOfStep::kFailed, "failed: " + Shorten(error, kLongestError)};
+    return {FateOfStep::kFailed, Format("failed: {}", Shorten(error, kLongestError))};
   }
   // A store may refuse an admin operation under faults.
   if (span == nullptr || span->effective == true || span->action) return {FateOfStep::kDone, ""};
   const FaultInfo* const row = ResolveFault(span->fault, span->parameters);
   if (row != nullptr && MayMiss(*row, span->parameters)) return {FateOfStep::kDone, ""};
   const std::string why = TextAt(At(span->removed, "evidence"), "why");
-  return {FateOfStep::kNoEffect, "showed no effect" + (why.empty() ? "" : ": " + why)};
+  return {FateOfStep::kNoEffect, Format("showed no effect{}", why.empty() ? "" : ": " + why)};
 }
 
 /// The nemesis does one thing at a time, so its operations come in the order of the steps.
@@ -65,7 +66,7 @@ std::string FirstFewSteps(std::vector<std::string> texts) {
   constexpr size_t kMostNamed = 3;
   if (const size_t all = texts.size(); all > kMostNamed) {
     texts.resize(kMostNamed);
-    texts.push_back("and " + CountOf(all - kMostNamed, "more step"));
+    texts.push_back(Format("and {}", CountOf(all - kMostNamed, "more step")));
   }
   return Join(texts, "; ");
 }
@@ -85,15 +86,16 @@ std::optional<CheckResult> ResultOfSteps(const Json& schedule, const History& hi
     if (!operation || fates[i].kind == FateOfStep::kDone) continue;
     if (!operation->starts && !failed) continue;  // The end of the run heals the fault.
     const bool must = !may_be_recorded || (failed && operation->starts);
-    const std::string place = "in faults[" + std::to_string(i) + "]";
-    (must ? required : excused).push_back(Join({operation->name(), place, fates[i].words}, " "));
+    const std::string place = Format("in faults[{}]", i);
+    (must ? required : excused)
+        .push_back(Format("{} {} {}", operation->name(), place, fates[i].words));
   }
   if (required.empty() && excused.empty()) return std::nullopt;
   CheckResult result;
   if (required.empty()) {
     result.reason = FirstFewSteps(excused);
     result.unchecked.push_back({CheckEnding::kDoesNotApply,
-                                CountOf(excused.size(), "step") + " of the schedule",
+                                Format("{} of the schedule", CountOf(excused.size(), "step")),
                                 result.reason});
   } else {
     result.verdict = Verdict::kVacuous;
@@ -115,8 +117,9 @@ std::optional<CheckResult> JudgeSteps(const RunFacts& facts) {
 void WithdrawProofOfFaults(const RunFacts&, const CheckResult&, Judgement* earlier) {
   for (CheckResult& result : earlier->results) {
     if (!IsOfVacuity(result)) continue;
-    result.reason = std::to_string(CountAt(result.data, "ok")) +
-                    " operations were ok, and each kind of fault took effect at least once";
+    result.reason =
+        Format("{} operations were ok, and each kind of fault took effect at least once",
+               CountAt(result.data, "ok"));
   }
 }
 

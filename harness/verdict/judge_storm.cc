@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/run_course.h"
@@ -30,19 +31,20 @@ Anomaly UnavailableMajority(const Json& seen, Position event) {
   };
   Anomaly anomaly;
   anomaly.name = kMajorityUnavailable;
-  const std::string group = seen.contains("group") ? " of " + TextAt(seen, "group") : "";
+  const std::string group = seen.contains("group") ? Format(" of {}", TextAt(seen, "group")) : "";
   const char* const what = At(seen, "some-keys") == true ? "only some keys" : "nothing";
-  anomaly.explanation = TextAt(seen, "majority") + " were a connected majority" + group +
-                        ", and served " + what + " for " + time("waited-ms") + " in round " +
-                        Grouped(CountAt(seen, "round")) +
-                        ".\nThey had served alone before, and no majority had needed more than " +
-                        time("longest-before-ms") + ".";
+  anomaly.explanation = Format(
+      "{} were a connected majority{}, and served {} for {} in round {}.\n"
+      "They had served alone before, and no majority had needed more than {}.",
+      TextAt(seen, "majority"), group, what, time("waited-ms"), Grouped(CountAt(seen, "round")),
+      time("longest-before-ms"));
   for (const Json& fault : ListAt(seen, "during")) {
     if (!fault.is_string()) continue;
-    anomaly.explanation += " The fault `" + fault.get<std::string>() + "` was in force.";
+    anomaly.explanation += Format(" The fault `{}` was in force.", fault.get<std::string>());
   }
   for (const auto& log : At(seen, "logs").items()) {
-    anomaly.explanation += "\n" + log.key() + ": " + TextAt(At(seen, "logs"), log.key().c_str());
+    anomaly.explanation +=
+        Format("\n{}: {}", log.key(), TextAt(At(seen, "logs"), log.key().c_str()));
   }
   anomaly.detail = {{"event", event}, {"time", CountAt(seen, "time")}};
   return anomaly;
@@ -62,17 +64,19 @@ std::optional<CheckResult> JudgeStalledFailovers(const RunFacts& facts) {
   const bool overdue = worst.asked_for > limit;
   if (!overdue && record.stalled.size() < kEnoughShortStalls) return std::nullopt;
   const std::string stall =
-      "without " + Join(std::vector<std::string>(worst.away.begin(), worst.away.end())) +
-      ", a connected majority acknowledged no write for " + Duration(worst.asked_for) + " from " +
-      Duration(worst.begun.time) + " on";
-  const std::string before = "no failover had needed more than " + Duration(record.slowest);
+      Format("without {}, a connected majority acknowledged no write for {} from {} on",
+             Join(std::vector<std::string>(worst.away.begin(), worst.away.end())),
+             Duration(worst.asked_for), Duration(worst.begun.time));
+  const std::string before =
+      Format("no failover had needed more than {}", Duration(record.slowest));
   CheckResult result;
   result.data = {{"rounds", 0}, {"served", 0}, {"stalled-failovers", record.stalled.size()}};
   if (!overdue || !worst.served_before) {
     result.verdict = Verdict::kUnknown;
-    result.reason = "the store stopped failing over in its last " +
-                    CountOf(record.stalled.size(), "attempt") + ": " + stall + ", although " +
-                    before + "; a replica may have halted, or a node may have no vote";
+    result.reason = Format(
+        "the store stopped failing over in its last {}: {}, although {}; a replica may have "
+        "halted, or a node may have no vote",
+        CountOf(record.stalled.size(), "attempt"), stall, before);
     return result;
   }
   result.verdict = Verdict::kInvalid;
@@ -81,7 +85,7 @@ std::optional<CheckResult> JudgeStalledFailovers(const RunFacts& facts) {
   Anomaly& anomaly = result.anomalies.emplace_back();
   anomaly.name = kMajorityUnavailable;
   anomaly.explanation =
-      "W" + stall.substr(1) + ".\nIt had served alone before, and " + before + ".";
+      Format("W{}.\nIt had served alone before, and {}.", stall.substr(1), before);
   anomaly.detail = {{"event", worst.stopped.position}, {"time", worst.stopped.time}};
   return result;
 }
@@ -107,7 +111,7 @@ std::optional<CheckResult> JudgeMajorities(const RunFacts& facts) {
   }
   result.data = {{"rounds", rounds}, {"served", served}};
   result.reason =
-      "a connected majority served in " + Grouped(served) + " of " + CountOf(rounds, "round");
+      Format("a connected majority served in {} of {}", Grouped(served), CountOf(rounds, "round"));
   // A run that broke off has had no time for its rounds.
   const bool broke_off = facts.test.interrupted || !facts.test.error.empty();
   if (served == 0 && !broke_off && facts.test.violation.empty()) {
@@ -118,8 +122,8 @@ std::optional<CheckResult> JudgeMajorities(const RunFacts& facts) {
   }
   for (const auto& [group, cause] : open) {
     result.unchecked.push_back(
-        {CheckEnding::kDoesNotApply, "whether " + group + " must serve alone", cause});
-    result.reason += "; not checked: " + result.unchecked.back().Words();
+        {CheckEnding::kDoesNotApply, Format("whether {} must serve alone", group), cause});
+    result.reason += Format("; not checked: {}", result.unchecked.back().Words());
   }
   result.anomaly_count = result.anomalies.size();
   if (result.anomalies.empty()) return result;
@@ -137,7 +141,7 @@ std::optional<CheckResult> NoteMissingSnapshots(const RunFacts& facts) {
       if (name.is_string()) unseen.push_back(name);
     }
   }
-  std::string cause = "none was seen in " + Join(unseen);
+  std::string cause = Format("none was seen in {}", Join(unseen));
   std::optional<uint64_t> longest;
   for (const FaultSpan& storm : LeaderStormsOf(history)) {
     const Json& evidence = At(storm.removed, "evidence");
@@ -147,14 +151,14 @@ std::optional<CheckResult> NoteMissingSnapshots(const RunFacts& facts) {
   }
   if (longest) {
     unseen.push_back(StormWord(kSnapshotsStorm));
-    cause = "none was seen, and the longest absence had " + CountOf(*longest, "write");
+    cause = Format("none was seen, and the longest absence had {}", CountOf(*longest, "write"));
   }
   if (unseen.empty()) return std::nullopt;
   CheckResult result;
   result.applies = false;
   result.data["unseen"] = unseen;
   result.unchecked = {{CheckEnding::kDoesNotApply, "snapshots", cause}};
-  result.reason = "not checked: " + result.unchecked[0].Words();
+  result.reason = Format("not checked: {}", result.unchecked[0].Words());
   return result;
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/anomalies.h"
@@ -53,7 +54,8 @@ std::optional<CheckResult> JudgeFasterTime(const RunFacts& facts) {
     return result;
   }
   result.verdict = Verdict::kUnknown;
-  result.reason = "faster time did not reach " + Join({unreached.begin(), unreached.end()});
+  result.reason =
+      Format("faster time did not reach {}", Join({unreached.begin(), unreached.end()}));
   if (faster.spans().empty()) return result;
   Doubt doubt = {result.reason, [](const CheckResult&, const Anomaly&) { return true; }};
   for (const std::string& node : history.node_names()) {

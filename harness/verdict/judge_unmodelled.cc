@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/cluster/calls/unmodelled.h"
@@ -34,14 +35,15 @@ UnmodelledUses ReadUnmodelled(const std::filesystem::path& run_directory, const 
       std::string text;
       try {
         const Json use = ParseJson(line);
-        text = use.at("call").get<std::string>() + ": " + use.at("effect").get<std::string>();
+        text = Format("{}: {}", use.at("call").get<std::string>(),
+                      use.at("effect").get<std::string>());
         if (use.at("excuses").get<bool>()) {
           const int64_t time = TimeOfUse(use, test);
           int64_t& first = uses.harmed.try_emplace(node.path().filename(), time).first->second;
           first = std::min(first, time);
         }
       } catch (const std::exception&) {
-        text = std::string("a call whose line in ") + kUnmodelledFile + " cannot be read";
+        text = Format("a call whose line in {} cannot be read", kUnmodelledFile);
       }
       uses.nodes[text].insert(node.path().filename());
     }
@@ -58,8 +60,8 @@ std::optional<CheckResult> JudgeUnmodelled(const RunFacts& facts) {
   for (const auto& [text, nodes] : uses.nodes) {
     model.reason += model.reason.empty() ? "not modelled on " : "; on ";
     const std::string names = Join(std::vector<std::string>(nodes.begin(), nodes.end()));
-    model.reason += names + ": " + text;
-    model.unchecked.push_back({CheckEnding::kDoesNotApply, "a call on " + names, text});
+    model.reason += Format("{}: {}", names, text);
+    model.unchecked.push_back({CheckEnding::kDoesNotApply, Format("a call on {}", names), text});
   }
   if (uses.harmed.empty()) return model;
   const Doubt doubt = {model.reason, [](auto&, auto&) { return true; }, uses.harmed};

@@ -2,8 +2,8 @@
 #include "harness/verdict/judge_work.h"
 
 #include <algorithm>
-#include <format>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/faster_time.h"
@@ -25,8 +25,8 @@ std::string FaultBeforeStop(const History& history, const RunMark& mark) {
   for (const FaultSpan& fault : history.course().faults) {
     if (fault.asked.time / 1'000'000 > At(mark.value, "fault-ms")) break;
     const std::string nodes = NodesWithRoles(fault.nodes, history.course().roles.get());
-    words = std::format("the {}{} at {}", fault.fault, nodes.empty() ? "" : " of " + nodes,
-                        Duration(fault.asked.time));
+    words = Format("the {}{} at {}", fault.fault, nodes.empty() ? "" : Format(" of {}", nodes),
+                   Duration(fault.asked.time));
   }
   return words;
 }
@@ -40,27 +40,26 @@ std::optional<Anomaly> AnomalyOfStop(const History& history, const RunMark& mark
   const std::string calm = FasterTime(history).Words(mark.time - waited, mark.time);
   std::string text;
   if (requests > 0) {
-    text = std::format(
+    text = Format(
         "{} of unknown outcome never ended.\nCleave repeated {} for {} without a "
         "fault. The last time, {}.",
         CountOf(requests, "request"), requests == 1 ? "it" : "them", calm,
         TextAt(mark.value, "answer"));
   } else if (!locks.empty()) {
     const std::string names = Join(locks.get<std::vector<std::string>>());
-    text =
-        std::format("Nobody took the lock{}{} again after {}.\nCleave waited {} without a fault.",
-                    names.empty() ? "" : " ", names, fault, calm);
+    text = Format("Nobody took the lock{}{} again after {}.\nCleave waited {} without a fault.",
+                  names.empty() ? "" : " ", names, fault, calm);
   } else if (mark.value.contains("away")) {
-    text = std::format(
+    text = Format(
         "{} never worked again after {}.\nThere was no work for {} while Cleave kept "
         "{} away, so nobody else had taken that share.",
         NodesOfMark(history, workers), fault, calm, NodesOfMark(history, mark.value["away"]));
   } else {
-    text = std::format("The work stopped after {}.\n{} did nothing new in {} without a fault.",
-                       fault, NodesOfMark(history, workers), calm);
+    text = Format("The work stopped after {}.\n{} did nothing new in {} without a fault.", fault,
+                  NodesOfMark(history, workers), calm);
   }
   if (const uint64_t jobs = CountAt(mark.value, "jobs"); jobs > 0)
-    text += std::format(" The queue had {}.", CountOf(jobs, "waiting job"));
+    text += Format(" The queue had {}.", CountOf(jobs, "waiting job"));
   return Anomaly{.name = "did-not-recover",
                  .explanation = text,
                  .operations = {},
@@ -74,7 +73,7 @@ std::optional<Anomaly> AnomalyOfStop(const History& history, const RunMark& mark
 void NoteGapsOfWork(const History& history, const Json& work, CheckResult* result) {
   if (const Json& idle = ListAt(work, "unproven"); !idle.empty()) {
     result->unchecked.push_back({CheckEnding::kDoesNotApply,
-                                 "whether " + NodesOfMark(history, idle) + " can still work",
+                                 Format("whether {} can still work", NodesOfMark(history, idle)),
                                  "others did its share, and Cleave could not take them away"});
   }
   bool any_met = false;
@@ -83,7 +82,7 @@ void NoteGapsOfWork(const History& history, const Json& work, CheckResult* resul
     any_met = any_met || met;
     if (met) continue;
     result->unchecked.push_back(
-        {CheckEnding::kDoesNotApply, "a crash of " + role, "none has met any work"});
+        {CheckEnding::kDoesNotApply, Format("a crash of {}", role), "none has met any work"});
   }
   if (any_met || At(work, "met").empty() || result->verdict != Verdict::kValid) return;
   result->verdict = Verdict::kVacuous;
@@ -98,9 +97,10 @@ void NoteLateWork(const RunFacts& facts, const RunMark& mark,
   if (own.verdict != Verdict::kValid) return;
   own.applies = true;
   own.verdict = Verdict::kUnknown;
-  own.reason = mark.value.contains("doubt")
-                   ? "the test gave up waiting for some work: " + TextAt(mark.value, "doubt")
-                   : "the test gave up waiting for some work: raise --recovery-time";
+  own.reason =
+      mark.value.contains("doubt")
+          ? Format("the test gave up waiting for some work: {}", TextAt(mark.value, "doubt"))
+          : "the test gave up waiting for some work: raise --recovery-time";
 }
 
 }  // namespace
@@ -124,7 +124,7 @@ void JudgeWork(const RunFacts& facts, std::optional<CheckResult>* recovery) {
     if (mark.value.contains("doubt")) excuses.push_back(TextAt(mark.value, "doubt"));
     if (!excuses.empty()) {
       own.verdict = std::max(own.verdict, Verdict::kUnknown);
-      own.reason += "; the application may not be to blame: " + Join(excuses);
+      own.reason += Format("; the application may not be to blame: {}", Join(excuses));
       continue;
     }
     own.verdict = Verdict::kInvalid;

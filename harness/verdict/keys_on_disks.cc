@@ -5,12 +5,13 @@
 #include <fstream>
 #include <utility>
 
+#include "harness/base/format.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
 namespace {
 
-std::string NameOfFollowedNode(int id) { return "n" + std::to_string(id); }
+std::string NameOfFollowedNode(int id) { return Format("n{}", id); }
 
 std::filesystem::path FileOfKeys(const std::filesystem::path& directory, int id) {
   return directory / "nodes" / NameOfFollowedNode(id) / kFollowedKeysFile;
@@ -93,7 +94,7 @@ const std::vector<StepOnDisk>* KeysOnDisks::StepsOf(uint32_t write) const {
 }
 
 std::string KeysOnDisks::SyncedAtAnswer(uint32_t write) const {
-  return std::to_string(seen_.at(write).synced.size()) + " of " + CountOf(replicas_, "node");
+  return Format("{} of {}", seen_.at(write).synced.size(), CountOf(replicas_, "node"));
 }
 
 std::optional<CheckResult> KeysOnDisks::Durability() const {
@@ -104,19 +105,21 @@ std::optional<CheckResult> KeysOnDisks::Durability() const {
   std::ranges::sort(counts);
   const auto [usual, typical_write] = counts[counts.size() / 2];
   CheckResult result;
-  result.reason = "when a write was acknowledged, usually " + SyncedAtAnswer(typical_write) +
-                  " had synced it, and at the least " + std::to_string(counts.front().first);
+  result.reason =
+      Format("when a write was acknowledged, usually {} had synced it, and at the least {}",
+             SyncedAtAnswer(typical_write), counts.front().first);
   // The user can tell whether that is the journal.
   if (usual == 0)
-    result.reason += "; Cleave first saw it in `" + StepsOf(typical_write)->front().file + "`";
+    result.reason += Format("; Cleave first saw it in `{}`", StepsOf(typical_write)->front().file);
   result.data = {{"usually", usual}, {"least", counts.front().first}, {"writes", counts.size()}};
   const auto few = std::ranges::count_if(counts, [this](const auto& write) {
     return std::cmp_less_equal(2 * write.first, replicas_);
   });
   if (few > 0) {
-    result.data["warning"] = "no majority of the nodes had synced " + Grouped(few) + " of " +
-                             CountOf(counts.size(), "observed write") +
-                             " at the acknowledgement, so a power loss may take them";
+    result.data["warning"] = Format(
+        "no majority of the nodes had synced {} of {} at the acknowledgement, so a power loss may "
+        "take them",
+        Grouped(few), CountOf(counts.size(), "observed write"));
   }
   return result;
 }

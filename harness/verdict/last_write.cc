@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/verdict_words.h"
 
@@ -19,9 +20,9 @@ void CiteLastWrite(const History& history, Anomaly* anomaly) {
     const bool replaces = op.function == kWrite || op.function == kCas || op.function == kDelete;
     if (!replaces || op.key != ops[cited[0]].key || op.outcome == Outcome::kFail) continue;
     cited.insert(cited.begin(), i);
-    anomaly->explanation += " The last change of the key was `" + history.Describe(i) + "`" +
-                            OnNode(history, i) +
-                            (op.outcome == Outcome::kOk ? "." : ", whose outcome is unknown.");
+    anomaly->explanation +=
+        Format(" The last change of the key was `{}`{}{}", history.Describe(i), OnNode(history, i),
+               op.outcome == Outcome::kOk ? "." : ", whose outcome is unknown.");
     return;
   }
 }

@@ -2,15 +2,14 @@
 #include "harness/verdict/new_log_lines.h"
 
 #include <algorithm>
-#include <format>
 #include <fstream>
 #include <ranges>
 #include <set>
 
 #include "harness/base/colours.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
-#include "harness/base/words.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
@@ -110,9 +109,9 @@ std::string NameSuspectDamage(const History& history, const std::vector<NewLine>
   if (!named) suspect = std::ranges::find(files, lines.front().node, &DamagedFile::node);
   if (suspect == files.end()) return "";
   (*detail)[kSuspectDamage] = {{"node", suspect->node}, {"file", suspect->file}};
-  return std::format("On {} the {} at {} had damaged `{}`, which {}.\n", suspect->node,
-                     suspect->fault->fault, Duration(suspect->fault->asked.time), suspect->file,
-                     named ? "its log names" : "may be the cause");
+  return Format("On {} the {} at {} had damaged `{}`, which {}.\n", suspect->node,
+                suspect->fault->fault, Duration(suspect->fault->asked.time), suspect->file,
+                named ? "its log names" : "may be the cause");
 }
 
 void QuoteNewLines(const RecordedRun& run, Anomaly* outage) {
@@ -137,11 +136,11 @@ void QuoteNewLines(const RecordedRun& run, Anomaly* outage) {
   });
   if (lines.empty()) return;
   const std::string damage = NameSuspectDamage(run.history, lines, &outage->detail);
-  std::string text = std::format("\nThese warnings are new since the {} at {}:\n", cause->fault,
-                                 Duration(cause->asked.time));
+  std::string text = Format("\nThese warnings are new since the {} at {}:\n", cause->fault,
+                            Duration(cause->asked.time));
   for (const NewLine& line : lines | std::views::take(kMostLines)) {
-    text += std::format("  {}, {} times: {}\n", line.node, Grouped(line.count),
-                        Shorten(Redact(line.text), kLongestLine));
+    text += Format("  {}, {} times: {}\n", line.node, Grouped(line.count),
+                   Shorten(Redact(line.text), kLongestLine));
   }
   text += damage;
   text.pop_back();

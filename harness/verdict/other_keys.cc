@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 
+#include "harness/base/format.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/verdict_words.h"
 
@@ -57,12 +58,12 @@ void ExplainByOtherKey(const History& history, Anomaly* anomaly) {
 
   const ValueTable& values = history.values();
   std::string text = read.function == kRead ? "A read" : "A failed cas";
-  text += " of key " + values.ToShortText(history.keys()[read.key]) + OnNode(history, *cited) +
-          " returned " + values.ToShortText(read.output) +
-          ", which was the value of another key, " +
-          values.ToShortText(history.keys()[ops[*write].key]) + ".";
+  text +=
+      Format(" of key {}{} returned {}, which was the value of another key, {}.",
+             values.ToShortText(history.keys()[read.key]), OnNode(history, *cited),
+             values.ToShortText(read.output), values.ToShortText(history.keys()[ops[*write].key]));
   if (has_failed_write) text += " It may instead come from a failed write.";
-  anomaly->explanation = text + "\nFor its own key: " + anomaly->explanation;
+  anomaly->explanation = Format("{}\nFor its own key: {}", text, anomaly->explanation);
   anomaly->detail["accused"] = Json::array({read.call});
   anomaly->operations.push_back(*write);
   std::ranges::sort(anomaly->operations);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <fstream>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
@@ -18,8 +19,9 @@ constexpr size_t kMostKnownPositions = 20'000, kMostRecentFacts = 60;
 std::string FactsInWords(const Json& facts) {
   std::vector<std::string> words;
   for (const auto& [name, value] : facts.items()) {
-    words.push_back(name + " " +
-                    Shorten(value.is_string() ? value.get<std::string>() : DumpJson(value), 80));
+    words.push_back(
+        Format("{} {}", name,
+               Shorten(value.is_string() ? value.get<std::string>() : DumpJson(value), 80)));
   }
   return Join(words);
 }
@@ -42,7 +44,7 @@ std::string NamesOfFacts(const Json& facts) {
 }
 
 std::string TimesOfFacts(const PositionFact& first, const PositionFact& second) {
-  return Duration(first.time) + " and " + Duration(second.time) + " into the run.";
+  return Format("{} and {} into the run.", Duration(first.time), Duration(second.time));
 }
 
 /// What the report shows of a fact.
@@ -61,12 +63,14 @@ Anomaly DifferenceIn(const std::string& name, const PositionFact& first,
 
   Anomaly anomaly;
   anomaly.name = "state-differs";
-  anomaly.kind = anomaly.name + " in " + name;
-  anomaly.explanation = (one == other ? one + " had two different states"
-                                      : one + " and " + other + " had different states") +
-                        " at " + FactsInWords(second.position) + ": they differ in `" + name +
-                        "`.\n" + one + " had " + FactsInWords(ours) + ", and " + other + " had " +
-                        FactsInWords(theirs) + ". They said so " + TimesOfFacts(first, second);
+  anomaly.kind = Format("{} in {}", anomaly.name, name);
+  anomaly.explanation = Format(
+      "{} at {}: they differ in `{}`.\n"
+      "{} had {}, and {} had {}. They said so {}",
+      one == other ? Format("{} had two different states", one)
+                   : Format("{} and {} had different states", one, other),
+      FactsInWords(second.position), name, one, FactsInWords(ours), other, FactsInWords(theirs),
+      TimesOfFacts(first, second));
   anomaly.detail["values"] = Json::array({name});
   return anomaly;
 }
@@ -99,8 +103,9 @@ void PositionCheck::Take(const FactGap& gap) {
   result_.unchecked.push_back({ending, gap.subject, gap.why});
   if (!gap.owed) return;
   result_.verdict = Verdict::kUnknown;
-  result_.reason = gap.subject + " has never told anything: " + gap.why +
-                   "; `cleave doctor FILE` makes a dry run of the file";
+  result_.reason =
+      Format("{} has never told anything: {}; `cleave doctor FILE` makes a dry run of the file",
+             gap.subject, gap.why);
 }
 
 std::optional<Anomaly> PositionCheck::Take(const PositionFact& fact) {
@@ -120,9 +125,10 @@ std::optional<Anomaly> PositionCheck::Take(const PositionFact& fact) {
 
   Anomaly anomaly;
   anomaly.name = "position-went-back";
-  anomaly.explanation = node + " went back from " + FactsInWords(earlier) + " to " +
-                        FactsInWords(position) + ", although its server has kept running.\n" +
-                        "It said so " + TimesOfFacts(before, fact);
+  anomaly.explanation = Format(
+      "{} went back from {} to {}, although its server has kept running.\n"
+      "It said so {}",
+      node, FactsInWords(earlier), FactsInWords(position), TimesOfFacts(before, fact));
   const std::optional<Anomaly> back = Report(&track.went_back, std::move(anomaly), before, fact);
   return found ? found : back;
 }
@@ -188,22 +194,23 @@ CheckResult PositionCheck::Result() const {
   std::vector<std::string> shown;
   for (const auto& [name, track] : tracks_) {
     if (track.shared > 0) {
-      shown.push_back("nodes agreed at " + CountOf(track.shared, "position") + " of " + name);
+      shown.push_back(Format("nodes agreed at {} of {}", CountOf(track.shared, "position"), name));
     } else if (track.determines) {
-      result.unchecked.push_back({CheckEnding::kDoesNotApply, "the state at " + name,
+      result.unchecked.push_back({CheckEnding::kDoesNotApply, Format("the state at {}", name),
                                   "no two nodes were seen at one position"});
     }
-    if (track.steps > 0) shown.push_back(name + " never went back");
+    if (track.steps > 0) shown.push_back(Format("{} never went back", name));
     result.data["shared-positions"][name] = track.shared;
   }
   result.reason = Join(shown, "; ");
   result.applies = !shown.empty();
-  for (const Unchecked& gap : result_.unchecked) result.reason += "; not checked: " + gap.Words();
+  for (const Unchecked& gap : result_.unchecked)
+    result.reason += Format("; not checked: {}", gap.Words());
   if (result.applies) return result;
   if (result.unchecked.empty()) {
     result.unchecked.push_back({CheckEnding::kDoesNotApply, "the positions", "none has changed"});
   }
-  result.reason = "nothing was proved: " + result.unchecked.front().Words();
+  result.reason = Format("nothing was proved: {}", result.unchecked.front().Words());
   return result;
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <fstream>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
@@ -38,8 +39,8 @@ Anomaly BrokenComparison(const FactRule& rule, const StateFact& fact) {
   for (std::string& name : values) name += " " + DumpJson(At(fact.state, name));
   Anomaly anomaly;
   anomaly.kind = rule.words();
-  anomaly.explanation = fact.stream.node + " broke the rule `" + rule.text() + "`.\nIt had " +
-                        Join(values) + ". It said so " + Duration(fact.time) + " into the run.";
+  anomaly.explanation = Format("{} broke the rule `{}`.\nIt had {}. It said so {} into the run.",
+                               fact.stream.node, rule.text(), Join(values), Duration(fact.time));
   anomaly.detail = {{"rule", rule.text()}, {"values", rule.names()}};
   anomaly.detail["answers"].push_back(AnswerOfState(fact, rule.names()));
   return anomaly;
@@ -47,12 +48,12 @@ Anomaly BrokenComparison(const FactRule& rule, const StateFact& fact) {
 
 Anomaly LostDurableValue(const std::string& name, const StateFact& before, const StateFact& fact) {
   Anomaly anomaly;
-  anomaly.kind = name + " is durable";
-  anomaly.explanation = "The durable value `" + name + "` of " + fact.stream.node +
-                        " went back from " + DumpJson(At(before.state, name)) + " to " +
-                        DumpJson(At(fact.state, name)) +
-                        ", although the node has kept its disk.\nIt said so " +
-                        Duration(before.time) + " and " + Duration(fact.time) + " into the run.";
+  anomaly.kind = Format("{} is durable", name);
+  anomaly.explanation = Format(
+      "The durable value `{}` of {} went back from {} to {}, although the node has kept its disk.\n"
+      "It said so {} and {} into the run.",
+      name, fact.stream.node, DumpJson(At(before.state, name)), DumpJson(At(fact.state, name)),
+      Duration(before.time), Duration(fact.time));
   if (before.life != fact.life) anomaly.explanation += " Its server was down in between.";
   anomaly.detail = {{"rule", anomaly.kind}, {"values", Json::array({name})}};
   for (const StateFact* one : {&before, &fact}) {
@@ -97,7 +98,7 @@ void RuleCheck::TakeRules(const Json& line) {
     try {
       source.always.push_back({{FactRule(text), At(rule, "after-recovery") == true}});
     } catch (const std::invalid_argument& error) {  // The file is damaged, or of a newer release.
-      result_.unchecked.push_back({CheckEnding::kUnfinished, "`" + text + "`", error.what()});
+      result_.unchecked.push_back({CheckEnding::kUnfinished, Format("`{}`", text), error.what()});
     }
   }
   for (const Json& name : ListAt(line, "durable")) source.durable.push_back({PlainText(name)});
@@ -180,8 +181,8 @@ void RuleCheck::NoteVanishedValues(const Source& source, CheckResult* result) {
     const auto durable = std::ranges::find(source.durable, value.second, &Durable::name);
     const bool lost = durable != source.durable.end() && durable->vanished.contains(value.first);
     result->unchecked.push_back({lost ? CheckEnding::kUnfinished : CheckEnding::kDoesNotApply,
-                                 "`" + value.second + "` of " + value.first.node +
-                                     (lost ? " after its restart" : " at the end"),
+                                 Format("`{}` of {} {}", value.second, value.first.node,
+                                        lost ? "after its restart" : "at the end"),
                                  lost ? "the value has vanished, so the node may have lost it"
                                       : "the node no longer told it"});
   }
@@ -192,7 +193,7 @@ std::optional<CheckResult> RuleCheck::Result() const {
   CheckResult result = result_;
   const auto require = [&result](bool evaluated, const std::string& rule) {
     if (evaluated) return;
-    result.unchecked.push_back({CheckEnding::kUnfinished, "`" + rule + "`",
+    result.unchecked.push_back({CheckEnding::kUnfinished, Format("`{}`", rule),
                                 "no answer had a steady number for each of its values"});
   };
   uint64_t rules = 0, states = 0;
@@ -200,18 +201,20 @@ std::optional<CheckResult> RuleCheck::Result() const {
     // The check of the replicas says why a source is silent, and whether it may be.
     if (source.states == 0) {
       result.unchecked.push_back(
-          {CheckEnding::kDoesNotApply, "the rules of " + field, "it has told nothing"});
+          {CheckEnding::kDoesNotApply, Format("the rules of {}", field), "it has told nothing"});
       continue;
     }
     for (const Always& one : source.always) {
       const std::string& text = one.rule.comparison.text();
       require(one.evaluated, text);
       for (const TermStream& stream : one.recovering) {
-        result.unchecked.push_back({CheckEnding::kDoesNotApply, "`" + text + "` on " + stream.node,
+        result.unchecked.push_back({CheckEnding::kDoesNotApply,
+                                    Format("`{}` on {}", text, stream.node),
                                     "it has not held since the node's restart"});
       }
     }
-    for (const Durable& one : source.durable) require(!one.last.empty(), one.name + " is durable");
+    for (const Durable& one : source.durable)
+      require(!one.last.empty(), Format("{} is durable", one.name));
     NoteVanishedValues(source, &result);
     rules += source.always.size() + source.durable.size();
     states += source.states;
@@ -219,7 +222,7 @@ std::optional<CheckResult> RuleCheck::Result() const {
   if (!unordered_.empty()) {
     result.unchecked.push_back(
         {CheckEnding::kDoesNotApply,
-         "some durable values of " + Join({unordered_.begin(), unordered_.end()}),
+         Format("some durable values of {}", Join({unordered_.begin(), unordered_.end()})),
          "a fault may have damaged the disk, or a remote or stalled log may be out of order"});
   }
 
@@ -231,13 +234,16 @@ std::optional<CheckResult> RuleCheck::Result() const {
     result.reason = text.substr(0, text.find(".\n"));
   } else if (owed != result.unchecked.end()) {
     result.verdict = Verdict::kUnknown;
-    result.reason = owed->subject + " was never evaluated: " + owed->cause +
-                    "; `cleave doctor FILE` makes a dry run of the file";
+    result.reason =
+        Format("{} was never evaluated: {}; `cleave doctor FILE` makes a dry run of the file",
+               owed->subject, owed->cause);
   } else {
     result.applies = states > 0;
-    result.reason = result.applies ? CountOf(rules, "rule") + " held in " + CountOf(states, "state")
-                                   : "nothing was proved";
-    for (const Unchecked& gap : result.unchecked) result.reason += "; not checked: " + gap.Words();
+    result.reason = result.applies
+                        ? Format("{} held in {}", CountOf(rules, "rule"), CountOf(states, "state"))
+                        : "nothing was proved";
+    for (const Unchecked& gap : result.unchecked)
+      result.reason += Format("; not checked: {}", gap.Words());
   }
   return result;
 }
@@ -253,7 +259,7 @@ std::optional<CheckResult> JudgeRules(const RunFacts& facts) {
 std::string HeadlineOfRules(const CheckResult& result) {
   if (result.anomalies.empty()) return "";
   const Anomaly& first = result.anomalies.front();
-  return first.name + " (" + TextAt(first.detail, "rule") + ")";
+  return Format("{} ({})", first.name, TextAt(first.detail, "rule"));
 }
 
 }  // namespace cleave

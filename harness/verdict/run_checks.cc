@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/base/format.h"
 #include "harness/history/checks.h"
 #include "harness/record/severity.h"
 #include "harness/verdict/judge_assertions.h"
@@ -31,10 +32,10 @@ std::optional<CheckResult> NoteInseparableServers(const RunFacts& facts) {
   const Json& file = facts.test.target_description;
   if (!file.contains("inseparable_ports") || file["inseparable_ports"].empty()) return std::nullopt;
   CheckResult result;
-  result.data["warning"] =
-      "one node has the ports " + DumpJson(file["inseparable_ports"]) +
-      ". If these are several servers, no partition has cut them apart, and this "
-      "verdict says nothing about their replication";
+  result.data["warning"] = Format(
+      "one node has the ports {}. If these are several servers, no partition has cut them apart, "
+      "and this verdict says nothing about their replication",
+      DumpJson(file["inseparable_ports"]));
   return result;
 }
 

@@ -69,8 +69,8 @@ std::string LastPlaceOn(const History& history, const std::string& node, Positio
 /// What last ended the node's server or struck it at a call before this event, as the end of a
 /// sentence on the node: "after it was killed after `rename a` and before `sync .`". "" if nothing
 /// did. `point` gets the point, or "".
-std::string LastBlowTo(const History& history, const std::string& node, Position before,
-                       std::string* point);
+std::string LastCrashTo(const History& history, const std::string& node, Position before,
+                        std::string* point);
 
 /// Invalid if a node did not serve again in time. Unknown if something else than the store may have
 /// kept it from that: a fault that could not be healed, or the run itself `failed`.

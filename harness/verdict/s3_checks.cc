@@ -6,6 +6,7 @@
 #include "checkers/findings.h"
 #include "checkers/register/linearizable.h"
 #include "checkers/shapes/forms.h"
+#include "harness/base/format.h"
 #include "harness/history/anomalies.h"
 #include "harness/record/refused_requests.h"
 #include "harness/record/s3_promises.h"
@@ -44,11 +45,10 @@ CheckResult JudgeEtags(const History& history, const S3Answers& answers,
       const Operation& op = f->op(i);
       if (answers.Error(op) != "shared-etag") continue;
       f->Report("shared-etag", op.key, {i}, [&] {
-        return Explained{
-            "The store gave one ETag to two bodies of " +
-                std::string(WordOf(f->values(), history.keys()[op.key])) +
-                ", so If-Match cannot tell them apart: " + std::string(answers.ErrorText(op)) + ".",
-            Json::object()};
+        return Explained{Format("The store gave one ETag to two bodies of {}, so If-Match cannot "
+                                "tell them apart: {}.",
+                                WordOf(f->values(), history.keys()[op.key]), answers.ErrorText(op)),
+                         Json::object()};
       });
     }
     return Shown{.valid = "no ETag stood for two bodies of an object", .unknown = ""};

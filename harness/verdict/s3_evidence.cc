@@ -6,7 +6,7 @@
 
 #include "checkers/run/commonest_error.h"
 #include "checkers/run/creates.h"
-#include "harness/base/words.h"
+#include "harness/base/format.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/refused_requests.h"
@@ -47,8 +47,8 @@ struct AnswersToConditions {
 
 std::string WhyNoUploads(const S3Answers& answers) {
   if (answers.declined() != nullptr) {
-    return " Uploads in parts were not tried, because the store answered \"" +
-           QuotedInVerdict(std::string(answers.ErrorText(*answers.declined()))) + "\".";
+    return Format(" Uploads in parts were not tried, because the store answered \"{}\".",
+                  QuotedInVerdict(std::string(answers.ErrorText(*answers.declined()))));
   }
   return answers.uploads() == S3Uploads::kNone
              ? " Uploads in parts were not tried: see --set upload=multipart."
@@ -71,14 +71,15 @@ void DemandRaces(const History& history, const S3Answers& answers, CheckResult* 
   for (const auto& [of, ops] : rivals)
     (std::get<bool>(of) ? uploads : puts).AddRivals(history, ops);
   const auto told = [&](const AnswersToConditions& all, const char* request) {
-    return "accepted " + Grouped(all.accepted) + " and refused " + Grouped(all.refused) + " of " +
-           CountOf(all.sent, request) + (&all == &puts ? "" : " in parts") + " with " + condition;
+    return Format("accepted {} and refused {} of {}{} with {}", Grouped(all.accepted),
+                  Grouped(all.refused), CountOf(all.sent, request),
+                  &all == &puts ? "" : " in parts", condition);
   };
   const auto demand = [&](const AnswersToConditions& all, const char* request) {
     if (all.decided_races > 0) return;
     const auto unanswered = [](const Operation& op) { return op.function == kCas && !op.mismatch; };
-    DoubtS3Result("the store " + told(all, request) + ", but decided no race between them" +
-                      QuoteCommonestError(history, unanswered),
+    DoubtS3Result(Format("the store {}, but decided no race between them{}", told(all, request),
+                         QuoteCommonestError(history, unanswered)),
                   result);
   };
   const bool only_uploads = answers.uploads() == S3Uploads::kAll;
@@ -86,13 +87,13 @@ void DemandRaces(const History& history, const S3Answers& answers, CheckResult* 
   if (only_uploads || (answers.declined() == nullptr && uploads.sent >= kUploadsThatMustShowMore))
     demand(uploads, "upload");
   const auto sentence = [&](const AnswersToConditions& all, const char* request) {
-    return told(all, request) + ", and decided " + CountOf(all.decided_races, "race") + ".";
+    return Format("{}, and decided {}.", told(all, request), CountOf(all.decided_races, "race"));
   };
   result->data[kShownRequests] =
-      only_uploads ? "The store " + sentence(uploads, "upload")
-                   : "The store " + sentence(puts, "PUT") +
-                         (uploads.decided_races > 0 ? " It " + sentence(uploads, "upload")
-                                                    : WhyNoUploads(answers));
+      only_uploads ? Format("The store {}", sentence(uploads, "upload"))
+                   : Format("The store {}{}", sentence(puts, "PUT"),
+                            uploads.decided_races > 0 ? " It " + sentence(uploads, "upload")
+                                                      : WhyNoUploads(answers));
 }
 
 void DoubtDeniedGets(const History& history, const S3Answers& answers, CheckResult* result) {
@@ -101,8 +102,8 @@ void DoubtDeniedGets(const History& history, const S3Answers& answers, CheckResu
   };
   if (!history.course().faults.empty() || std::ranges::none_of(history.operations(), denied))
     return;
-  DoubtS3Result("the store denied some reads, which may hide that it had missed an object" +
-                    QuoteCommonestError(history, denied),
+  DoubtS3Result(Format("the store denied some reads, which may hide that it had missed an object{}",
+                       QuoteCommonestError(history, denied)),
                 result);
 }
 
@@ -111,7 +112,7 @@ std::string WordsOfUploads(const History& history, const S3Answers& answers) {
     return op.outcome == Outcome::kOk && answers.InParts(op);
   });
   return uploads == 0 ? WhyNoUploads(answers).substr(1)
-                      : "The writes included " + CountOf(uploads, "upload") + " in parts.";
+                      : Format("The writes included {} in parts.", CountOf(uploads, "upload"));
 }
 
 }  // namespace cleave

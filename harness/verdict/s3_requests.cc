@@ -9,6 +9,7 @@
 #include "checkers/run/commonest_error.h"
 #include "checkers/run/creates.h"
 #include "checkers/shapes/forms.h"
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/checks.h"
 #include "harness/history/verdict_words.h"
@@ -55,14 +56,14 @@ class S3Requests {
     if (cited.size() > kMostTold) {
       std::set<std::string> kinds;
       for (const uint32_t i : cited) kinds.insert(KindOf(history_.operations()[i]));
-      return "No order of " + CountOf(cited.size(), "request") + " for " +
-             ObjectOf(history_.operations()[cited[0]]) + " explains their answers (" +
-             Join({kinds.begin(), kinds.end()}) + ").";
+      return Format("No order of {} for {} explains their answers ({}).",
+                    CountOf(cited.size(), "request"), ObjectOf(history_.operations()[cited[0]]),
+                    Join({kinds.begin(), kinds.end()}));
     }
     std::vector<std::string> sentences;
     for (size_t n = 0; n < cited.size(); ++n) {
-      sentences.push_back((n == 0 ? "" : When(cited[n - 1], cited[n])) + Answer(cited[n], detail) +
-                          ".");
+      sentences.push_back(
+          Format("{}{}.", n == 0 ? "" : When(cited[n - 1], cited[n]), Answer(cited[n], detail)));
     }
     return Join(sentences, " ");
   }
@@ -73,8 +74,9 @@ class S3Requests {
       const Operation& op = history_.operations()[i];
       if (op.function != kCas || op.has_observed) continue;
       const auto change = history_.values().Elements(op.input);
-      std::string label = Put(op) + " " + ObjectOf(op) + " " + Text(change[1]) + ", " +
-                          (change[0] == kNull ? "If-None-Match" : "If-Match " + Text(change[0]));
+      std::string label =
+          Format("{} {} {}, {}", Put(op), ObjectOf(op), Text(change[1]),
+                 change[0] == kNull ? "If-None-Match" : Format("If-Match {}", Text(change[0])));
       if (op.outcome == Outcome::kFail) label += " (refused)";
       if (op.outcome == Outcome::kInfo) label += " (unknown outcome)";
       anomaly->detail["labels"][std::to_string(op.call)] = label;
@@ -90,39 +92,39 @@ class S3Requests {
 
   std::string ObjectOf(const Operation& op) const {
     const std::string key = std::string(WordOf(history_.values(), history_.keys()[op.key]));
-    return !of_folders_ ? key : key + "/" + (op.function == kRead ? "" : Text(op.input));
+    return !of_folders_ ? key : Format("{}/{}", key, op.function == kRead ? "" : Text(op.input));
   }
 
   std::string When(uint32_t before, uint32_t op) const {
     if (history_.operations()[before].ret > history_.operations()[op].call) return "Meanwhile, ";
-    return Duration(history_.times()[op].call - history_.times()[before].ret) + " later, ";
+    return Format("{} later, ", Duration(history_.times()[op].call - history_.times()[before].ret));
   }
 
   std::string Request(const Operation& op) const {
     if (op.function == kWrite)
-      return "a " + Put(op) + " of " + Text(op.input) + " to " + ObjectOf(op);
-    if (op.function != kCas) return "a " + KindOf(op) + " of " + ObjectOf(op);
+      return Format("a {} of {} to {}", Put(op), Text(op.input), ObjectOf(op));
+    if (op.function != kCas) return Format("a {} of {}", KindOf(op), ObjectOf(op));
     const auto change = history_.values().Elements(op.input);
-    return "a " + Put(op) + " of " + Text(change[1]) + " to " + ObjectOf(op) + " with " +
-           (change[0] == kNull ? "If-None-Match: *"
-                               : "If-Match and the ETag of " + Text(change[0]));
+    return Format("a {} of {} to {} with {}", Put(op), Text(change[1]), ObjectOf(op),
+                  change[0] == kNull ? "If-None-Match: *"
+                                     : Format("If-Match and the ETag of {}", Text(change[0])));
   }
 
   std::string Answer(uint32_t i, const Json& detail) const {
     const Operation& op = history_.operations()[i];
     const std::string node = history_.node_names()[history_.nodes()[i]];
     if (op.function == kRead && of_folders_) {
-      if (!detail.contains("element")) return node + " never finished " + Request(op);
+      if (!detail.contains("element")) return Format("{} never finished {}", node, Request(op));
       const bool has = HasElement(history_, i, detail).value_or(false);
-      return node + " answered " + Request(op) + (has ? " with " : " without ") + ObjectOf(op) +
-             DumpJson(At(detail, "element"));
+      return Format("{} answered {} {} {}{}", node, Request(op), has ? "with" : "without",
+                    ObjectOf(op), DumpJson(At(detail, "element")));
     }
     // A client that lacks the ETag for a cas asks for it.
     if (op.function == kRead || op.has_observed) {
-      return node + " answered a GET of " + ObjectOf(op) + " with " +
-             (op.output == kNull ? "NoSuchKey" : Text(op.output));
+      return Format("{} answered a GET of {} with {}", node, ObjectOf(op),
+                    op.output == kNull ? "NoSuchKey" : Text(op.output));
     }
-    if (op.outcome == Outcome::kInfo) return node + " left " + Request(op) + " open";
+    if (op.outcome == Outcome::kInfo) return Format("{} left {} open", node, Request(op));
     return node + (op.outcome == Outcome::kOk ? " accepted " : " refused ") + Request(op) +
            (op.mismatch ? ", as if that condition were false" : "");
   }
@@ -143,7 +145,7 @@ std::string RefusedKindOfRequest(const History& history, const S3Requests& reque
     const auto same = [&](const Operation& op) {
       return requests.IsCalledUnsupported(op) && requests.KindOf(op) == kind;
     };
-    return "The store took no " + kind + QuoteCommonestError(history, same) + ".";
+    return Format("The store took no {}{}.", kind, QuoteCommonestError(history, same));
   }
   return "";
 }

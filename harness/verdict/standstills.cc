@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "checkers/run/write_times.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/history/run_course.h"
 #include "harness/history/verdict_words.h"
@@ -43,10 +44,10 @@ class CalmOfRun {
 Anomaly AnomalyOfStandstill(int64_t since, FaultMoment overdue) {
   return {
       .name = "did-not-recover",
-      .explanation =
-          "No node served for " + Duration(overdue.time - since) + " from " + Duration(since) +
-          " on, although no fault was in force.\nNo server was seen to end, and the clients kept "
-          "asking. If the store is only slow, raise --recovery-time.",
+      .explanation = Format("No node served for {} from {} on, although no fault was in force.\n"
+                            "No server was seen to end, and the clients kept asking. If the store "
+                            "is only slow, raise --recovery-time.",
+                            Duration(overdue.time - since), Duration(since)),
       .operations = {},
       .detail = {{"event", overdue.position}, {"time", overdue.time}}};
 }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -24,13 +25,13 @@ std::vector<StoryStep> StepsOfDisks(const StorySources& run, const WriteFate& fa
     // The disk records only the first few files that get a key.
     if (one->step == KeyStep::kSynced && std::none_of(all->begin(), one, same_file))
       steps.push_back(
-          {one->time, {one->node}, "disk", one->node + " synced it in `" + one->file + "`."});
+          {one->time, {one->node}, "disk", Format("{} synced it in `{}`.", one->node, one->file)});
     if (one->step != KeyStep::kWritten) continue;
     const auto next = std::find_if(one + 1, all->end(), same_file);
     const auto then = [&](KeyStep step) { return next != all->end() && next->step == step; };
-    std::string text = one->node + " wrote it to `" + one->file + "`";
+    std::string text = Format("{} wrote it to `{}`", one->node, one->file);
     if (then(KeyStep::kSynced))
-      text += ", and synced it " + Duration(next->time - one->time) + " later";
+      text += Format(", and synced it {} later", Duration(next->time - one->time));
     steps.push_back({one->time,
                      {one->node},
                      "disk",
@@ -39,11 +40,11 @@ std::vector<StoryStep> StepsOfDisks(const StorySources& run, const WriteFate& fa
     const bool elsewhere = std::any_of(all->begin(), next, [&](const StepOnDisk& other) {
       return other.node == one->node && other.file != one->file;
     });
-    const std::string place = elsewhere ? "`" + one->file + "` on " + one->node : one->node;
+    const std::string place = elsewhere ? Format("`{}` on {}", one->file, one->node) : one->node;
     steps.push_back({next->time,
                      {one->node},
                      "loss",
-                     "A power loss took it from " + place + ".",
+                     Format("A power loss took it from {}.", place),
                      one->node == writer});
   }
   return steps;

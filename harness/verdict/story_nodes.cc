@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
 
@@ -21,7 +22,7 @@ std::vector<StoryStep> AllCrashes(const StorySources& run) {
   }
   for (const RecordedExit& exit : run.history.course().exits) {
     if (exit.cause != RecordedExit::kCrash || exit.runs_on) continue;
-    crashes.push_back({exit.time, {exit.node}, "fault", exit.node + " crashed."});
+    crashes.push_back({exit.time, {exit.node}, "fault", Format("{} crashed.", exit.node)});
   }
   std::ranges::stable_sort(crashes, {}, &StoryStep::time);
   return crashes;
@@ -57,9 +58,9 @@ StoryStep StepOfOtherNodes(const std::vector<const FaultSpan*>& faults) {
   std::vector<std::string> kinds;
   kinds.reserve(struck.size());
   for (const auto& [kind, nodes] : struck)
-    kinds.push_back(kind + ": " + Join({nodes.begin(), nodes.end()}, " "));
-  const std::string text = "… " + CountOf(faults.size(), "fault") + " on other nodes (" +
-                           Shorten(Join(kinds, "; "), 120) + ")";
+    kinds.push_back(Format("{}: {}", kind, Join({nodes.begin(), nodes.end()}, " ")));
+  const std::string text = Format("… {} on other nodes ({})", CountOf(faults.size(), "fault"),
+                                  Shorten(Join(kinds, "; "), 120));
   return {first, {}, "gap", text, false, true};
 }
 

@@ -5,6 +5,7 @@
 #include <set>
 #include <span>
 
+#include "harness/base/format.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/summary_record.h"
 
@@ -32,7 +33,7 @@ std::string RoundsOfSteps(std::span<const StormStep> steps) {
   if (steps.empty() || steps.back().round == 0) return "";
   const std::string first = std::to_string(steps.front().round);
   const std::string last = std::to_string(steps.back().round);
-  return first == last ? "round " + last : "rounds " + first + " to " + last;
+  return first == last ? Format("round {}", last) : Format("rounds {} to {}", first, last);
 }
 
 StoryStep GapInStorm(std::span<const StormStep> steps) {
@@ -42,7 +43,8 @@ StoryStep GapInStorm(std::span<const StormStep> steps) {
   }
   if (faults.empty()) faults = {CountOf(steps.size(), "more step")};
   const std::string rounds = RoundsOfSteps(steps);
-  const std::string text = "… " + JoinWithAnd(faults) + (rounds.empty() ? "" : " in " + rounds);
+  const std::string text =
+      Format("… {}{}", JoinWithAnd(faults), rounds.empty() ? "" : Format(" in {}", rounds));
   return {steps[0].time, {}, "gap", text, true};
 }
 
@@ -89,7 +91,7 @@ std::vector<StoryStep> FoldedSteps(std::vector<StoryStep> all) {
   for (size_t i = 0; i < all.size();) {
     size_t next = i + 1;
     while (!stays(i) && !stays(next)) ++next;
-    const std::string gap = "… " + Grouped(next - i) + " more steps of faults and leaders";
+    const std::string gap = Format("… {} more steps of faults and leaders", Grouped(next - i));
     steps.push_back(next == i + 1 ? all[i] : StoryStep{all[i].time, {}, "gap", gap});
     i = next;
   }
@@ -134,7 +136,7 @@ std::string InRoundAt(const std::vector<StormStep>& storm, int64_t time) {
   if (IsBeforeFirstRound(storm, time)) return " before round 1,";
   const auto next = std::ranges::upper_bound(storm, time, {}, &StormStep::time);
   if (next == storm.begin() || (next - 1)->round == 0) return "";
-  return " in round " + std::to_string((next - 1)->round);
+  return Format(" in round {}", (next - 1)->round);
 }
 
 }  // namespace cleave

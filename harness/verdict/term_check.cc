@@ -1,6 +1,7 @@
 // See term_check.h.
 #include "harness/verdict/term_check.h"
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/run_course.h"
@@ -59,27 +60,28 @@ Anomaly TermCheck::Violation(const SeenTerm& first, const SeenTerm& second) {
   Anomaly anomaly;
   if (first.stream.node != second.stream.node) {
     anomaly.name = "two-leaders";
-    anomaly.explanation = first.stream.node + " and " + second.stream.node + " both led in term " +
-                          std::to_string(first.term);
+    anomaly.explanation =
+        Format("{} and {} both led in term {}", first.stream.node, second.stream.node, first.term);
     anomaly.detail["nodes"] = Json::array({first.stream.node, second.stream.node});
   } else {
     anomaly.name = "term-went-back";
-    anomaly.explanation = "The term of " + second.stream.node + " went back from " +
-                          std::to_string(first.term) + " to " + std::to_string(second.term) +
-                          ", although it has kept its disk";
+    anomaly.explanation =
+        Format("The term of {} went back from {} to {}, although it has kept its disk",
+               second.stream.node, first.term, second.term);
     anomaly.detail["node"] = second.stream.node;
   }
-  if (!second.stream.group.empty()) anomaly.explanation += " (group " + second.stream.group + ")";
+  if (!second.stream.group.empty())
+    anomaly.explanation += Format(" (group {})", second.stream.group);
   const std::string source = first.stream.from != second.stream.from ? "The nodes"
                              : first.stream.from.empty()             ? "The probe \"leader\""
-                             : first.stream.from == "log"            ? "The logs"
-                                                          : "\"" + first.stream.from + "\"";
-  anomaly.explanation += ".\n" + source + " showed that " + Duration(first.time) + " and " +
-                         Duration(second.time) + " into the run.";
+                             : first.stream.from == "log" ? "The logs"
+                                                          : Format("\"{}\"", first.stream.from);
+  anomaly.explanation += Format(".\n{} showed that {} and {} into the run.", source,
+                                Duration(first.time), Duration(second.time));
   anomaly.detail["term"] = second.term;
   for (const SeenTerm* seen : {&first, &second}) {
     if (!seen->quote.empty())
-      anomaly.explanation += "\n" + seen->stream.node + " said `" + seen->quote + "`.";
+      anomaly.explanation += Format("\n{} said `{}`.", seen->stream.node, seen->quote);
     const Json said = {{"term", seen->term}, {"leads", seen->leads}};
     anomaly.detail["answers"].push_back(
         {{"node", seen->stream.node}, {"time", seen->time}, {"said", said}});
@@ -129,25 +131,28 @@ CheckResult TermCheck::Result(bool must) const {
   CheckResult result;
   if (!rivals_.empty()) {
     result.verdict = Verdict::kUnknown;
-    result.reason = "\"leader\" succeeded on " + Join(rivals_) +
-                    " at once before any fault, so the probe may be wrong instead of the store";
+    result.reason = Format(
+        "\"leader\" succeeded on {} at once before any fault, so the probe may be wrong instead of "
+        "the store",
+        Join(rivals_));
     return result;
   }
   result = result_;
   if (votes_lost_) {
     result.unchecked.push_back({CheckEnding::kDoesNotApply,
-                                "two leaders after " + Duration(*votes_lost_),
+                                Format("two leaders after {}", Duration(*votes_lost_)),
                                 "a fault may have destroyed votes"});
   }
   if (all_disks_lost_ || !lost_terms_.empty()) {
     const std::vector nodes(lost_terms_.begin(), lost_terms_.end());
-    result.unchecked.push_back({CheckEnding::kDoesNotApply,
-                                "the terms of " + (all_disks_lost_ ? "all nodes" : Join(nodes)),
-                                "from the loss of the disk on"});
+    result.unchecked.push_back(
+        {CheckEnding::kDoesNotApply,
+         Format("the terms of {}", all_disks_lost_ ? "all nodes" : Join(nodes)),
+         "from the loss of the disk on"});
   }
   if (delayed_ > 0) {
     result.unchecked.push_back({CheckEnding::kDoesNotApply,
-                                "the order of " + CountOf(delayed_, "log line"),
+                                Format("the order of {}", CountOf(delayed_, "log line")),
                                 "a stall may have changed it"});
   }
   if (!result.anomalies.empty()) {
@@ -163,16 +168,16 @@ CheckResult TermCheck::Result(bool must) const {
   } else if (leaders_.empty() && !votes_lost_) {
     result.unchecked.push_back(
         {CheckEnding::kDoesNotApply, "two leaders", R"(no "role" has shown a leader)"});
-    result.reason = "no term went back; not checked: " + result.unchecked.back().Words();
+    result.reason = Format("no term went back; not checked: {}", result.unchecked.back().Words());
   } else {
     if (!roles_.empty()) {
       result.unchecked.push_back(
           {CheckEnding::kDoesNotApply, "the roles in the facts", WhyNoLeaderAmong(roles_)});
     }
-    result.reason = "one leader in each of " + CountOf(leaders_.size(), "observed term");
+    result.reason = Format("one leader in each of {}", CountOf(leaders_.size(), "observed term"));
     if (votes_lost_) {
       result.reason +=
-          " in the first " + Duration(*votes_lost_) + ", before a fault could destroy votes";
+          Format(" in the first {}, before a fault could destroy votes", Duration(*votes_lost_));
     }
   }
   return result;

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/base/words.h"
+#include "harness/base/format.h"
 #include "harness/record/summary_record.h"
 
 namespace cleave {
@@ -71,16 +71,17 @@ void FollowWrites(const History& history, std::vector<ReachOfWrite>* writes) {
 
 std::string ReachInWords(const History& history, const ReachOfWrite& write) {
   const ValueTable& values = history.values();
-  std::string text = std::string("Its ") + (write.appends ? "append of " : "write of ") +
-                     values.ToShortText(write.value) + " to key " + values.ToShortText(write.key);
-  if (write.seen_on.empty() && !write.Missing()) return text + " was never read.";
+  std::string text = Format("Its {} {} to key {}", write.appends ? "append of" : "write of",
+                            values.ToShortText(write.value), values.ToShortText(write.key));
+  if (write.seen_on.empty() && !write.Missing()) return Format("{} was never read.", text);
   if (!write.seen_on.empty()) {
-    text += " was read through " + JoinWithAnd({write.seen_on.begin(), write.seen_on.end()});
+    text +=
+        Format(" was read through {}", JoinWithAnd({write.seen_on.begin(), write.seen_on.end()}));
   }
   if (!write.Missing()) return text + ".";
-  return text + (write.seen_on.empty() ? " was never read, and is" : ", but is") +
-         " missing from the last read, on " +
-         history.node_names()[history.nodes()[*write.last_read]] + ".";
+  return Format("{}{} missing from the last read, on {}.", text,
+                write.seen_on.empty() ? " was never read, and is" : ", but is",
+                history.node_names()[history.nodes()[*write.last_read]]);
 }
 
 /// "" if the writes are as the transaction's outcome says.
@@ -91,12 +92,13 @@ std::string ReachOfTransaction(const History& history, std::span<const ReachOfWr
   const bool missing = std::ranges::any_of(writes, &ReachOfWrite::Missing);
   const bool ok = op.outcome == Outcome::kOk, failed = op.outcome == Outcome::kFail;
   if (!(ok ? missing : failed ? seen : seen && missing)) return "";
-  std::string text = "The transaction of process " + history.ProcessName(op.process) + " on " +
-                     history.node_names()[history.nodes()[transaction]] +
-                     (ok       ? " was acknowledged"
-                      : failed ? " was refused"
-                               : " got no answer") +
-                     (seen && missing ? ", and only a part of it has lasted." : ".");
+  std::string text =
+      Format("The transaction of process {} on {}{}{}", history.ProcessName(op.process),
+             history.node_names()[history.nodes()[transaction]],
+             ok       ? " was acknowledged"
+             : failed ? " was refused"
+                      : " got no answer",
+             seen && missing ? ", and only a part of it has lasted." : ".");
   for (const ReachOfWrite& write : writes) text += " " + ReachInWords(history, write);
   return text;
 }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/verdict_words.h"
@@ -57,11 +58,12 @@ Anomaly RevivedWrite(const History& history, uint32_t write, uint32_t missed, ui
   anomaly.name = "revived-write";
   anomaly.key = ops[write].key;
   anomaly.operations = {write, missed, found};
-  anomaly.explanation = "A write of " + value + " took effect after the store had given it up, " +
-                        "and after a read" + OnNode(history, missed) + " had returned " +
-                        history.values().ToShortText(ops[missed].output) +
-                        ".\nThe write's error promised that the next read decides. But a later " +
-                        "read" + OnNode(history, found) + " returned " + value + ".";
+  anomaly.explanation = Format(
+      "A write of {} took effect after the store had given it up, and after a read{} had returned "
+      "{}.\n"
+      "The write's error promised that the next read decides. But a later read{} returned {}.",
+      value, OnNode(history, missed), history.values().ToShortText(ops[missed].output),
+      OnNode(history, found), value);
   anomaly.detail["accused"] = Json::array({ops[found].call});
   return anomaly;
 }
@@ -74,9 +76,10 @@ void QuoteErrorOfFailedWrite(const History& history, Anomaly* anomaly) {
     const Operation& op = history.operations()[i];
     const std::vector<std::string> error = PartsOfError(history, i);
     if (op.outcome != Outcome::kFail || op.mismatch || error.empty()) continue;
-    anomaly->explanation += "\nThe write's error was \"" + Join(error, ": ") +
-                            "\". If the store may apply a write after this error, the client " +
-                            "must report it as info, and not as fail.";
+    anomaly->explanation += Format(
+        "\nThe write's error was \"{}\". If the store may apply a write after this error, the "
+        "client must report it as info, and not as fail.",
+        Join(error, ": "));
     return;
   }
 }
@@ -103,8 +106,9 @@ std::optional<CheckResult> FindRevivedWrites(const History& history, size_t most
     result.anomalies.push_back(RevivedWrite(history, write, *reads.missed, *reads.found));
     result.verdict = Verdict::kInvalid;
   }
-  result.reason = "the store gave up " + CountOf(writes.size(), "write") + "; a read missed " +
-                  Grouped(missed) + ", and " + Grouped(result.anomaly_count) + " came back later";
+  result.reason =
+      Format("the store gave up {}; a read missed {}, and {} came back later",
+             CountOf(writes.size(), "write"), Grouped(missed), Grouped(result.anomaly_count));
   return result;
 }
 

@@ -2,6 +2,7 @@
 // lists those that it has tried in vain, and this check lists all others.
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
@@ -50,9 +51,9 @@ std::optional<CheckResult> ListUnreadNodes(const RunFacts& facts) {
   CheckResult result;
   result.applies = false;
   result.unchecked = {{CheckEnding::kDoesNotApply,
-                       "the data of " + Join({unread.begin(), unread.end()}),
+                       Format("the data of {}", Join({unread.begin(), unread.end()})),
                        "no final read and no dump is known to show it"}};
-  result.reason = "not checked: " + result.unchecked[0].Words();
+  result.reason = Format("not checked: {}", result.unchecked[0].Words());
   return result;
 }
 

@@ -5,6 +5,7 @@
 
 #include "checkers/promise.h"
 #include "checkers/transactions/consistency_models.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/read_file.h"
 #include "harness/base/words.h"
@@ -128,7 +129,7 @@ std::optional<CheckResult> JudgeMissingFaults(const RunFacts& facts) {
          SubjectOfFault(one.fault), one.cause});
   }
   result.reason = Join(WordsOfMissing(faults), " ");
-  if (required) result.reason += std::string(" ") + kNoPassWithoutFault;
+  if (required) result.reason += Format(" {}", kNoPassWithoutFault);
   result.reason.pop_back();
   result.verdict = required ? Verdict::kUnknown : Verdict::kValid;
   result.applies = required;

@@ -22,7 +22,7 @@ struct WriteFate {
 
   /// An earlier write that was still open, and whose value was read before and after this one.
   struct Repeat {
-    uint32_t write, first_sight;
+    uint32_t write, first_read;
     bool or_behind = false;  // a read that was merely behind fits as well
   };
 

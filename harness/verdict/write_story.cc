@@ -6,13 +6,12 @@
 #include <set>
 #include <utility>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
-#include "harness/history/anomalies.h"
 #include "harness/history/convergence.h"
 #include "harness/history/store_shape.h"
 #include "harness/history/verdict_words.h"
-#include "harness/record/anomaly_context.h"
 #include "harness/record/history_clock.h"
 #include "harness/record/run_effort.h"
 #include "harness/record/struck_faults.h"
@@ -41,7 +40,6 @@ class WriteStory {
         storm_(StormBetween(run.storm, write_.call, history_.times()[fate.miss].ret,
                             {write_.ret, LastSignOfWrite(), history_.times()[fate.miss].call})) {}
 
-  /// `lost`: a check has found that the write stays away.
   Json Tell(bool lost) {
     if (fate_.record) {
       AddRecord(*fate_.record);
@@ -104,7 +102,8 @@ class WriteStory {
       since = fault.healed.time;
       what = IsOfAudit(fault) ? "a fault of the audit had ended" : "the last fault had ended";
     }
-    return {read - since, Duration(std::max<int64_t>(read - since, 0)) + " after " + what};
+    return {read - since,
+            Format("{} after {}", Duration(std::max<int64_t>(read - since, 0)), what)};
   }
 
   bool FaultFollowsWrite() const {
@@ -120,27 +119,28 @@ class WriteStory {
     const bool settled = lost || calm >= kLongestLag;
     const std::string node = NodeOf(fate_.last_miss);
     const std::string doubt =
-        settled ? "" : " " + node + " may only lag, because its last read came " + when + ".";
+        settled ? "" : Format(" {} may only lag, because its last read came {}.", node, when);
     switch (fate_.kind) {
-      case WriteFate::kNeverSeen: return "The write was never seen." + doubt;
+      case WriteFate::kNeverSeen: return Format("The write was never seen.{}", doubt);
       case WriteFate::kNotRead:
         if (!storm_.rounds.empty() || !FaultFollowsWrite())
-          return "No read found the write." + doubt;
-        return "No read looked for the write before the fault, and none found it afterwards." +
-               doubt;
-      case WriteFate::kVanished: return "The write was seen, and then vanished." + doubt;
+          return Format("No read found the write.{}", doubt);
+        return Format(
+            "No read looked for the write before the fault, and none found it afterwards.{}",
+            doubt);
+      case WriteFate::kVanished: return Format("The write was seen, and then vanished.{}", doubt);
       case WriteFate::kLackedByNode:
         if (!settled)
-          return "The read was behind: " + NodeOf(fate_.last_sight) + " ended with " +
-                 ValueOf(fate_.last_sight) + "." + doubt;
-        return "The last read on " + node + " still missed the write, " + when +
-               ". The last read on " + NodeOf(fate_.last_sight) + " returned " +
-               ValueOf(fate_.last_sight) + ".";
+          return Format("The read was behind: {} ended with {}.{}", NodeOf(fate_.last_sight),
+                        ValueOf(fate_.last_sight), doubt);
+        return Format(
+            "The last read on {} still missed the write, {}. The last read on {} returned {}.",
+            node, when, NodeOf(fate_.last_sight), ValueOf(fate_.last_sight));
       case WriteFate::kCameBack: return "The read was behind: the value came back.";
       case WriteFate::kUntold: break;
     }
-    return std::string(fate_.seen_before ? "Another read saw the write. " : "") +
-           "No read that began after the wrong answer tells whether the write was lost.";
+    return Format("{}No read that began after the wrong answer tells whether the write was lost.",
+                  fate_.seen_before ? "Another read saw the write. " : "");
   }
 
   std::string Headline(bool lost) const {
@@ -151,22 +151,24 @@ class WriteStory {
     }
     if (fate_.change) {
       const auto& [change, read] = *fate_.change;
-      return fate_.seen_after ? "The " + read + " was behind: a later one showed " + change + "."
-                              : "No later " + read + " is known to have shown " + change + ".";
+      return fate_.seen_after ? Format("The {} was behind: a later one showed {}.", read, change)
+                              : Format("No later {} is known to have shown {}.", read, change);
     }
     if (fate_.repeat) {
       const Times open = history_.times()[fate_.repeat->write];
       if (fate_.repeat->or_behind) {
-        return "The read was behind, or else the write of " + ValueOf(fate_.miss) +
-               " took effect again while it was open for " + Duration(open.ret - open.call) + ".";
+        return Format(
+            "The read was behind, or else the write of {} took effect again while it was open for "
+            "{}.",
+            ValueOf(fate_.miss), Duration(open.ret - open.call));
       }
-      return "The write of " + ValueOf(fate_.miss) +
-             " seems to have happened twice, as after a retry. It was open for " +
-             Duration(open.ret - open.call) + ".";
+      return Format(
+          "The write of {} seems to have happened twice, as after a retry. It was open for {}.",
+          ValueOf(fate_.miss), Duration(open.ret - open.call));
     }
     if (!WasOpenForLong()) return FateInWords(lost);
-    return FateInWords(lost) + " The write was open for " + Duration(write_.ret - write_.call) +
-           ".";
+    return Format("{} The write was open for {}.", FateInWords(lost),
+                  Duration(write_.ret - write_.call));
   }
 
   /// The node that the store has last named before this time; "" if it has named none.
@@ -221,14 +223,15 @@ class WriteStory {
       all += count;
     }
     if (faults.size() > kMostKindsNamed) faults = {CountOf(all, "fault")};
-    const std::string rounds = storm.rounds.empty() ? "" : " in " + storm.rounds + " of a storm";
-    if (!faults.empty()) parts.push_back("after " + JoinWithAnd(faults) + rounds);
+    const std::string rounds =
+        storm.rounds.empty() ? "" : Format(" in {} of a storm", storm.rounds);
+    if (!faults.empty()) parts.push_back(Format("after {}{}", JoinWithAnd(faults), rounds));
     const std::string before = NamedLeaderAt(write_.call), after = NamedLeaderAt(miss);
     const std::string last = NamedLeaderAt(EndOfLeaders());
     if (!before.empty() && before != after) {
-      parts.push_back("when " + after + " had replaced the leader " + before);
+      parts.push_back(Format("when {} had replaced the leader {}", after, before));
     } else if (!before.empty() && before != last && !parts.empty()) {
-      parts.push_back("and " + last + " replaced the leader " + before);
+      parts.push_back(Format("and {} replaced the leader {}", last, before));
     }
     return Join(parts);
   }
@@ -261,13 +264,14 @@ class WriteStory {
       if (leader.time > read || leader.guessed || leader.node.empty()) continue;
       if (leader.node != writer) former = leader.node;
     }
-    const std::string who =
-        replaced && former == reader ? reader + ", the old leader," : "A read on " + reader;
+    const std::string who = replaced && former == reader ? Format("{}, the old leader,", reader)
+                                                         : Format("A read on {}", reader);
     std::string wait;
     const std::string when = ReturnedHowLongAfter(history_, fate_.write, fate_.miss, &wait);
-    return who + " returned " + ValueOf(fate_.miss) + ", " + when + " " + writer +
-           " had acknowledged a write of " + WrittenValue() +
-           (reader != writer && WereApart(reader, writer) ? ", across a partition." : ".") + wait;
+    return Format("{} returned {}, {} {} had acknowledged a write of {}{}{}", who,
+                  ValueOf(fate_.miss), when, writer, WrittenValue(),
+                  reader != writer && WereApart(reader, writer) ? ", across a partition." : ".",
+                  wait);
   }
 
   std::string WrittenValue() const {
@@ -279,7 +283,7 @@ class WriteStory {
     steps_.push_back({history_.times()[read].ret,
                       {NodeOf(read)},
                       kind,
-                      "A read on " + NodeOf(read) + verb + ValueOf(read) + ".",
+                      Format("A read on {}{}{}.", NodeOf(read), verb, ValueOf(read)),
                       read == fate_.miss || (read == fate_.seen_before && !Acknowledged())});
   }
 
@@ -296,17 +300,17 @@ class WriteStory {
         {write_.call,
          {node},
          "client",
-         "A client sent the write of " + WrittenValue() + " to " + node + RoleAtCall() + ".",
+         Format("A client sent the write of {} to {}{}.", WrittenValue(), node, RoleAtCall()),
          !Acknowledged()});
-    if (!group_.name.empty()) steps_.back().text += " The key was in " + group_.name + ".";
+    if (!group_.name.empty()) steps_.back().text += Format(" The key was in {}.", group_.name);
     if (Acknowledged()) {
-      std::string text = node + " acknowledged the write of " + WrittenValue() +
-                         InRoundAt(run_.storm, write_.ret) + " after " +
-                         Duration(write_.ret - write_.call) + ".";
+      std::string text =
+          Format("{} acknowledged the write of {}{} after {}.", node, WrittenValue(),
+                 InRoundAt(run_.storm, write_.ret), Duration(write_.ret - write_.call));
       if (run_.disks.StepsOf(fate_.write) != nullptr) {
-        text += " " + run_.disks.SyncedAtAnswer(fate_.write) + " had synced it.";
+        text += Format(" {} had synced it.", run_.disks.SyncedAtAnswer(fate_.write));
       } else if (const auto others = run_.disks.Durability()) {
-        text += " In this run, " + others->reason + ".";
+        text += Format(" In this run, {}.", others->reason);
       }
       steps_.push_back({write_.ret, {node}, "client", text, true});
     }
@@ -319,14 +323,14 @@ class WriteStory {
   void AddChange(const WriteFate::Change& change) {
     const std::string node = NodeOf(fate_.write);
     steps_.push_back(
-        {write_.call, {node}, "client", "A client sent " + change.name + " to " + node + "."});
+        {write_.call, {node}, "client", Format("A client sent {} to {}.", change.name, node)});
     steps_.push_back(
-        {write_.ret, {node}, "client", node + " acknowledged " + change.name + ".", true});
+        {write_.ret, {node}, "client", Format("{} acknowledged {}.", node, change.name), true});
     const auto add = [&](uint32_t read, const char* kind, const char* verb) {
       steps_.push_back({history_.times()[read].ret,
                         {NodeOf(read)},
                         kind,
-                        "A " + change.read + " on " + NodeOf(read) + verb,
+                        Format("A {} on {}{}", change.read, NodeOf(read), verb),
                         read == fate_.miss});
     };
     if (fate_.seen_before) add(*fate_.seen_before, "client", " showed it.");
@@ -344,16 +348,16 @@ class WriteStory {
     };
     const std::string leader = NamedLeaderAt(write_.call);
     add(fate_.write, "client",
-        "The send of " + record.value + " to log " + record.log +
-            (Acknowledged() ? " was acknowledged" : " got no answer") +
-            (record.offset ? " with offset " + std::to_string(*record.offset) : "") + "." +
-            (leader.empty() ? "" : " The last known leader was " + leader + "."),
+        Format("The send of {} to log {} {}{}.{}", record.value, record.log,
+               Acknowledged() ? "was acknowledged" : "got no answer",
+               record.offset ? Format(" with offset {}", *record.offset) : "",
+               leader.empty() ? "" : Format(" The last known leader was {}.", leader)),
         true);
     if (fate_.seen_before) add(*fate_.seen_before, "client", "A poll saw it.", false);
     add(fate_.miss, "loss",
         record.successor.empty()
             ? "A poll missed it."
-            : "A client was told that this offset holds " + record.successor + ".",
+            : Format("A client was told that this offset holds {}.", record.successor),
         true);
     if (fate_.last_miss != fate_.miss)
       add(fate_.last_miss, "loss", "A later poll missed it.", false);
@@ -361,14 +365,16 @@ class WriteStory {
 
   void AddRepeat(const WriteFate::Repeat& repeat) {
     const auto [call, ret] = history_.times()[repeat.write];
-    const std::string node = NodeOf(repeat.write), write = "the write of " + ValueOf(fate_.miss);
+    const std::string node = NodeOf(repeat.write),
+                      write = Format("the write of {}", ValueOf(fate_.miss));
     const bool ok = history_.operations()[repeat.write].outcome == Outcome::kOk;
-    steps_.push_back({call, {node}, "client", "A client sent " + write + " to " + node + "."});
-    AddRead(repeat.first_sight, "client", " saw ");
-    steps_.push_back({ret,
-                      {node},
-                      "client",
-                      (ok ? node + " acknowledged " : "The client gave up on ") + write + "."});
+    steps_.push_back({call, {node}, "client", Format("A client sent {} to {}.", write, node)});
+    AddRead(repeat.first_read, "client", " saw ");
+    steps_.push_back(
+        {ret,
+         {node},
+         "client",
+         Format("{}{}.", ok ? Format("{} acknowledged ", node) : "The client gave up on ", write)});
   }
 
   /// The first change of leader decides.
@@ -379,12 +385,14 @@ class WriteStory {
     bool changed = false;
     for (const LeaderInStory& leader : leaders_) {
       if (leader.node.empty() || leader.time <= write_.call || leader.time > horizon) continue;
-      const std::string lead = group_.name.empty() ? " to lead" : " to lead " + group_.name;
-      std::string words = leader.guessed ? " seemed" + lead + " (a guess)." : " was seen" + lead;
+      const std::string lead =
+          group_.name.empty() ? " to lead" : Format(" to lead {}", group_.name);
+      std::string words =
+          leader.guessed ? Format(" seemed{} (a guess).", lead) : Format(" was seen{}", lead);
       if (!leader.guessed) words += ".";
       if (leader.time > run_.end_of_watch && leader.node != NamedLeaderAt(leader.time - 1)) {
-        words +=
-            " It may have led for up to " + Duration(leader.time - run_.end_of_watch) + " by then.";
+        words += Format(" It may have led for up to {} by then.",
+                        Duration(leader.time - run_.end_of_watch));
       }
       const bool decides = leader.node != old_leader && !std::exchange(changed, true);
       steps.push_back({leader.time, {leader.node}, "leader", leader.node + words, decides});
@@ -428,7 +436,7 @@ class WriteStory {
       steps.back().stays = Overlaps(fault, write_.call, Acknowledged() ? write_.ret : write_.call);
       if (!fault.healed || fault.healed.time >= history_.times()[last_read].ret) continue;
       const std::string restart =
-          EndsServers(fault) ? ", and " + Join(fault.nodes) + " restarted" : "";
+          EndsServers(fault) ? Format(", and {} restarted", Join(fault.nodes)) : "";
       const char* const ended = IsOfAudit(fault) ? " by the audit ended" : " ended";
       steps.push_back({fault.healed.time, fault.nodes, "fault", fault.fault + ended + restart});
     }
@@ -436,7 +444,7 @@ class WriteStory {
       steps.emplace_back(StepOfOtherNodes(elsewhere)).decides = decided_elsewhere;
     for (const int64_t time : {write_.call, end}) AddLastCrashes(nodes, time, &steps);
     steps = FoldedSteps(std::move(steps));
-    steps.insert(steps.end(), storm_.steps.begin(), storm_.steps.end());
+    steps.append_range(storm_.steps);
     return steps;
   }
 
@@ -463,38 +471,8 @@ class WriteStory {
 
 }  // namespace
 
-void AddStoriesOfWrites(const History& history, const KeysOnDisks& disks,
-                        std::vector<CheckResult>* results) {
-  static const std::map<WriteFate::Kind, AnomalyContext::Fate> kFatesAtEnd = {
-      {WriteFate::kNeverSeen, AnomalyContext::Fate::kNeverSeen},
-      {WriteFate::kNotRead, AnomalyContext::Fate::kNotRead},
-      {WriteFate::kVanished, AnomalyContext::Fate::kVanished},
-      {WriteFate::kLackedByNode, AnomalyContext::Fate::kOnOneNode}};
-  const auto is_stale = [](const Anomaly& one) {
-    return AnomalyNamed(one.name).Has(AnomalyInfo::kStale);
-  };
-  std::optional<StorySources> sources;
-  for (CheckResult& result : *results) {
-    for (Anomaly& anomaly : result.anomalies) {
-      if (!sources) sources.emplace(StorySources{history, disks});
-      const std::optional<WriteFate> fate = FateOfMissedWrite(history, anomaly, sources->faults);
-      if (!fate) continue;
-      Json& story = anomaly.detail["story"] = WriteStory(*sources, *fate).Tell(!is_stale(anomaly));
-      if (fate->record && story.contains("when")) {
-        story["brief"] = WhatHappened(anomaly.explanation) + " Record " + fate->record->value +
-                         " went missing " + TextAt(story, "when") + ".";
-      }
-      if (is_stale(anomaly) && kFatesAtEnd.contains(fate->kind))
-        AddContext({.fate = kFatesAtEnd.at(fate->kind)}, &anomaly.detail["needs"]);
-    }
-    // A write that stays away says the most, and a proof with two suspects the least.
-    const auto end = std::ranges::find_if_not(result.anomalies, is_stale);
-    std::ranges::stable_sort(result.anomalies.begin(), end, std::greater(), [](const Anomaly& one) {
-      return std::tuple(ContextOf(At(one.detail, "needs")).fate.has_value(),
-                        At(one.detail, "story").contains("followed"),
-                        ListAt(one.detail, "accused").size() == 1);
-    });
-  }
+Json TellWriteStory(const StorySources& run, const WriteFate& fate, bool lost) {
+  return WriteStory(run, fate).Tell(lost);
 }
 
 }  // namespace cleave

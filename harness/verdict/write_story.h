@@ -13,4 +13,10 @@ namespace cleave {
 void AddStoriesOfWrites(const History& history, const KeysOnDisks& disks,
                         std::vector<CheckResult>* results);
 
+struct StorySources;
+struct WriteFate;
+
+/// One such story. `lost`: a check has found that the write stays away.
+Json TellWriteStory(const StorySources& run, const WriteFate& fate, bool lost);
+
 }  // namespace cleave

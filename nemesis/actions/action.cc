@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
+#include "harness/base/status.h"
 #include "harness/base/suggest.h"
 #include "harness/run/nodes/on_node.h"
 #include "nemesis/actions/action_work.h"
@@ -57,7 +59,7 @@ class ActionFault : public Fault {
   asio::awaitable<void> Inject(FaultContext& context, const Json& parameters) override {
     work_ = nullptr;
     const StoreAction* action = ActionOf(context);
-    if (action == nullptr) throw FaultError("the target has no admin operation " + name_);
+    if (action == nullptr) throw FaultError(Format("the target has no admin operation {}", name_));
     work_ = action->changes_members ? MakeMembershipWork(context, *action, parameters)
                                     : std::make_shared<ActionWork>(context, *action, parameters);
     // A server that is being removed must not come back with its old data.
@@ -74,9 +76,9 @@ class ActionFault : public Fault {
     const auto left = [&] { return action.undo && !work_->undone.succeeded; };
     if (!work_->progress.busy && left()) Spawn(timer.get_executor());  // an earlier stop gave up
     while (work_->progress.busy) {
-      if (const std::string why = work_->WhyNotAwaited(); !why.empty()) {
+      if (const Status awaited = work_->CheckWorthAwaiting(); !awaited) {
         work_->stopped.reset();
-        throw FaultError(why);
+        throw FaultError(awaited.error());
       }
       timer.expires_after(kActionPoll);
       co_await timer.async_wait(asio::use_awaitable);
@@ -190,7 +192,7 @@ ActionBoard::ServerClaim::ServerClaim(ActionBoard& board, const std::vector<std:
     : board_(board) {
   for (const std::string& node : nodes) {
     if (board.fault_at_work || board.struck.contains(node)) {
-      throw FaultError("another fault has " + node);
+      throw FaultError(Format("another fault has {}", node));
     }
   }
   board.servers_claimed = true;

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <list>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "nemesis/actions/action.h"
 #include "nemesis/package.h"
@@ -23,8 +24,10 @@ void DeclareAction(const std::string& name) {
   const bool sequence = std::ranges::contains(FaultSequences(), name, &FaultSequence::name);
   if (FindFault(name) != nullptr || IsPackage(name) || sequence || name == kAllActions ||
       name == kAnyAction || name == "none") {
-    throw UsageError("an admin operation cannot be called \"" + name +
-                     "\", because Cleave uses this word for faults: choose another name");
+    throw UsageError(
+        Format("an admin operation cannot be called \"{}\", because Cleave uses this word for "
+               "faults: choose another name",
+               name));
   }
   FaultInfo& row = DeclaredActionRows().emplace_back();
   row.name = name;
@@ -38,7 +41,7 @@ void DeclareAction(const std::string& name) {
 
 std::vector<FaultInfo> FaultsAndActions() {
   std::vector<FaultInfo> rows(Faults().begin(), Faults().end());
-  rows.insert(rows.end(), DeclaredActionRows().begin(), DeclaredActionRows().end());
+  rows.append_range(DeclaredActionRows());
   return rows;
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/run/clients/answers.h"
@@ -20,7 +21,8 @@ std::string QuoteActionOutput(const std::string& output) {
   const std::string text = Redact(WithoutLastBlanks(output));
   if (text.size() <= kMostBytes) return text;
   // The beginning says how the command ended.
-  return text.substr(0, kMostBytes / 5) + "…" + text.substr(text.size() - kMostBytes * 4 / 5);
+  return Format("{}…{}", text.substr(0, kMostBytes / 5),
+                text.substr(text.size() - kMostBytes * 4 / 5));
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 
+#include "harness/base/status.h"
 #include "nemesis/actions/action.h"
 
 namespace cleave {
@@ -27,8 +28,8 @@ class ActionWork {
 
   /// Does the action, and later undoes it. A second call only undoes it.
   static asio::awaitable<void> Run(std::shared_ptr<ActionWork> self);
-  /// Why a stop should not wait for the work any longer, although it goes on; "" if it should.
-  virtual std::string WhyNotAwaited() const { return ""; }
+  /// Fails if a stop should not wait for the work any longer, although it goes on.
+  virtual Status CheckWorthAwaiting() const { return {}; }
   virtual void AddEvidence(Evidence*) const {}
   /// Writes a kActionEvent, with the members of `more`.
   void Record(const std::string& step, const Node& on, const Result& result,

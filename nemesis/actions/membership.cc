@@ -10,6 +10,8 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/base/format.h"
+#include "harness/base/status.h"
 #include "harness/base/words.h"
 #include "harness/run/faults/membership_rules.h"
 #include "harness/run/nodes/nodes.h"
@@ -64,12 +66,13 @@ class MembershipWork : public ActionWork {
     for (const std::string& name : PossibleMembers(context)) standings_[name] = kMember;
   }
 
-  std::string WhyNotAwaited() const override {
+  Status CheckWorthAwaiting() const override {
     const auto since = std::max(*stopped, progressed_);
     const std::chrono::milliseconds patience =
         board_.nodes_away ? kPatienceUnderFaults : action.timeout;
-    if (board_.active_faults == 0 || ActionClock::now() < since + patience) return "";
-    return "the members are not back, and another fault is still active: " + undone.output;
+    if (board_.active_faults == 0 || ActionClock::now() < since + patience) return {};
+    return std::unexpected(
+        Format("the members are not back, and another fault is still active: {}", undone.output));
   }
 
   void AddEvidence(Evidence* evidence) const override {
@@ -193,7 +196,7 @@ class MembershipWork : public ActionWork {
 
   asio::awaitable<void> RequireService(Node& member) const {
     const bool ready = co_await context.target.Ready(member);
-    if (!ready) throw FaultError(member.name() + " does not serve");
+    if (!ready) throw FaultError(Format("{} does not serve", member.name()));
   }
 
   asio::awaitable<bool> Send(MemberChange::Step step, Node& changed) {
@@ -216,7 +219,7 @@ class MembershipWork : public ActionWork {
     if (leaves && (result.succeeded || succeeded == 0)) done = result;
     if (leaves && result.succeeded) ++succeeded;
     if (!result.succeeded) {
-      undone.output = "\"" + step + "\" of " + change.node.name() + ": " + result.output;
+      undone.output = Format("\"{}\" of {}: {}", step, change.node.name(), result.output);
     }
     Json more = Members();
     more["through"] = change.leader.name();
@@ -323,7 +326,7 @@ class MembershipWork : public ActionWork {
 
 size_t PlanRemovals(FaultContext& context, Json* parameters) {
   if (!parameters->value(kAcrossElections, Json(false)).is_boolean()) {
-    throw FaultError("\"" + std::string(kAcrossElections) + "\" must be true or false");
+    throw FaultError(Format("\"{}\" must be true or false", kAcrossElections));
   }
   const NodeList members = PossibleMembers(context);
   size_t count = 1;
@@ -331,7 +334,7 @@ size_t PlanRemovals(FaultContext& context, Json* parameters) {
     count = NodesFromJson(context.cluster, (*parameters)["nodes"], "nodes").size();
     for (const std::string& name : (*parameters)["nodes"].get<NodeList>()) {
       if (std::ranges::contains(members, name)) continue;
-      throw FaultError(name + " cannot leave, because the members are " + Join(members));
+      throw FaultError(Format("{} cannot leave, because the members are {}", name, Join(members)));
     }
   } else if (!parameters->contains("shape")) {
     (*parameters)["shape"] = context.random.Chance(0.4) ? "leader" : "one";

@@ -1,6 +1,7 @@
 // See moves.h.
 #include "nemesis/actions/moves.h"
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
 #include "harness/run/live/store_view.h"
@@ -33,7 +34,7 @@ void ChooseParties(const StoreShape& shape, const std::set<std::string>& open,
                    const std::string& key, Random& random, Json* parameters) {
   for (const char* name : {"from", "to", "key"}) {
     if (!parameters->contains(name) || parameters->at(name).is_string()) continue;
-    throw FaultError("\"" + std::string(name) + "\" must be a string");
+    throw FaultError(Format("\"{}\" must be a string", name));
   }
   if (open.contains("key")) parameters->emplace("key", key);
   for (const auto& [party, other] : {std::pair("from", "to"), std::pair("to", "from")}) {

@@ -15,6 +15,8 @@
 #include <fstream>
 #include <future>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 namespace {
 
@@ -49,8 +51,9 @@ ScopedFd FilterSocketCalls() {
   int listener = install(kWaitKillably);
   if (listener < 0 && errno == EINVAL) listener = install(0);
   if (listener < 0 && errno == EBUSY) {
-    ThrowErrno(what + ", which a program around Cleave uses already, as WSL 2 does in its " +
-               "mirrored mode");
+    ThrowErrno(
+        Format("{}, which a program around Cleave uses already, as WSL 2 does in its mirrored mode",
+               what));
   }
   return ScopedFd(Checked(listener, what));
 }
@@ -73,7 +76,7 @@ void KeepThreadNames() {
 }
 
 std::string CallersFile(const seccomp_notif& call, const std::string& name) {
-  return "/proc/" + std::to_string(call.pid) + "/" + name;
+  return Format("/proc/{}/{}", call.pid, name);
 }
 
 std::optional<std::string> NodeOfCaller(const seccomp_notif& call) {
@@ -157,8 +160,7 @@ bool DivertedPrograms::Lend(const seccomp_notif& call) {
   const int theirs = ioctl(calls_.get(), SECCOMP_IOCTL_NOTIF_ADDFD, &gift);
   if (theirs < 0 && errno == EINVAL) can_lend_ = false;
   if (theirs < 0) return false;
-  lent_.emplace(file.st_ino,
-                Lent{std::move(made), CallersFile(call, "fd/" + std::to_string(theirs))});
+  lent_.emplace(file.st_ino, Lent{std::move(made), CallersFile(call, Format("fd/{}", theirs))});
   return true;
 }
 

@@ -1,5 +1,6 @@
 // command: a fault made of the user's commands. It took effect if the proof failed before the
 // injection and succeeded after it. It has healed when the proof fails again.
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/record/logins/secrets.h"
 #include "nemesis/choice.h"
@@ -72,7 +73,7 @@ class CommandFault : public Fault {
   asio::awaitable<void> Require(FaultContext& context, const char* step) {
     const Json answer = co_await context.commands->Run(step, environment_);
     if (answer["code"] != 0) {
-      throw FaultError(std::string("--fault-") + step + " " + CommandWords(answer));
+      throw FaultError(Format("--fault-{} {}", step, CommandWords(answer)));
     }
     evidence_[step] = CommandWords(answer);
   }

@@ -16,6 +16,7 @@
 #include <filesystem>
 #include <thread>
 
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/base/text.h"
 #include "harness/record/logins/secrets.h"
@@ -75,8 +76,9 @@ class GuardProcess {
       last = Do("heal");
     }
     if (!injected_) return;
-    const std::string text = "cleave: the fault may still be in force: --fault-heal " +
-                             last.value("ending", "") + ". Run it yourself: " + commands_.heal;
+    const std::string text =
+        Format("cleave: the fault may still be in force: --fault-heal {}. Run it yourself: {}",
+               last.value("ending", ""), commands_.heal);
     dprintf(STDERR_FILENO, "%s\n", Redact(text).c_str());
   }
 
@@ -195,8 +197,8 @@ class GuardProcess {
     }
     const int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
     return {{"code", code},
-            {"ending", code >= 0 ? "exited with " + std::to_string(code)
-                                 : "got signal " + std::to_string(WTERMSIG(status))}};
+            {"ending", code >= 0 ? Format("exited with {}", code)
+                                 : Format("got signal {}", WTERMSIG(status))}};
   }
 
   const int socket_;

@@ -75,7 +75,7 @@ void AddFailover(const FailoverStage& stage, const FailoverWay& way, bool lag, S
   if (lag) starts[1].after = CueOfFailover(Cue::kAnyLeader, 0, stage.lag);
   starts[0].after = CueOfFailover(Cue::kSteady, stage.limit, 0);
   starts[0].value[kCauseOfFailover] = way.cause + (lag ? " + lag" : "");
-  schedule->faults.insert(schedule->faults.end(), starts.begin(), starts.end());
+  schedule->faults.append_range(starts);
   // The network is whole again before a server starts.
   std::ranges::stable_partition(
       starts, [](const ScheduledFault& fault) { return fault.f.starts_with("start-partition"); });

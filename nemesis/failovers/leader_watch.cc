@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/record/run_effort.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/nodes/replica_probe.h"
@@ -193,7 +194,7 @@ asio::awaitable<void> LeaderWatch::AskFollowers() {
     if (!group_.empty() && !view_.groups().turn().members.contains(name)) continue;
     if (!(all && why.empty()) && !deposed_.contains(name)) continue;
     const bool follows = co_await Follows(*node);
-    if (!follows) why = name + " does not follow " + leader_;
+    if (!follows) why = Format("{} does not follow {}", name, leader_);
     if (!follows || ended_ || deposed_.erase(name) == 0) continue;
     Json value;
     value["node"] = name;

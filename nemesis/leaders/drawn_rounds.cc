@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_reader.h"
 #include "harness/base/words.h"
 #include "harness/run/faults/call_traps.h"
@@ -10,7 +11,7 @@
 namespace cleave {
 namespace {
 
-constexpr int kMostOfRound = 1000;  // nodes, requests, messages or blows
+constexpr int kMostOfRound = 1000;  // nodes, requests, messages or crashes
 
 constexpr std::pair<const char*, bool LeaderRound::*> kFlagsOfRound[] = {
     {"long-absence", &LeaderRound::long_absence},
@@ -32,12 +33,12 @@ constexpr std::pair<const char*, int LeaderRound::*> kCountsOfRound[] = {
     {"reads", &LeaderRound::reads}, {"writes", &LeaderRound::writes}, {"tail", &LeaderRound::tail}};
 
 // These are in the order of their enumerations.
-constexpr std::array kBlowNames = {"none", "kill", "power-loss", "torn-power-loss", "disk-error"};
+constexpr std::array kCrashNames = {"none", "kill", "power-loss", "torn-power-loss", "disk-error"};
 constexpr std::array kLateAnswerNames = {"never", "before-waking", "after-waking"};
 constexpr std::array kMomentNames = {"before-cut", "after-cut", "in-election"};
 constexpr std::array kPartyNames = {"leader", "candidate", "voters"};
 
-const char* NameOfBlow(StormBlow blow) { return kBlowNames.at(static_cast<size_t>(blow)); }
+const char* NameOfCrash(CrashKind crash) { return kCrashNames.at(static_cast<size_t>(crash)); }
 
 Json RoundToJson(const LeaderRound& round, int nodes) {
   const LeaderRound plain;
@@ -51,9 +52,9 @@ Json RoundToJson(const LeaderRound& round, int nodes) {
   if (round.late_answers != plain.late_answers) {
     json["late-answers"] = kLateAnswerNames.at(round.late_answers);
   }
-  for (const StormBlow blow : round.restarts) json["restarts"].push_back(NameOfBlow(blow));
-  for (const AimedBlow& aim : round.aimed) {
-    json["aimed"].push_back({{"blow", NameOfBlow(aim.blow)},
+  for (const CrashKind crash : round.restarts) json["restarts"].push_back(NameOfCrash(crash));
+  for (const AimedCrash& aim : round.aimed) {
+    json["aimed"].push_back({{"blow", NameOfCrash(aim.crash)},
                              {"calls", aim.calls},
                              {"count", aim.count},
                              {"times", aim.times},
@@ -67,7 +68,7 @@ Json RoundToJson(const LeaderRound& round, int nodes) {
                    {"messages", order.messages},
                    {"struck", struck},
                    {"pauses", order.pauses},
-                   {"blow", NameOfBlow(order.blow)},
+                   {"blow", NameOfCrash(order.crash)},
                    {"left-out", kPartyNames.at(order.left_out)}};
   return json;
 }
@@ -77,7 +78,7 @@ template <typename Place, typename Names>
 Place PlaceOfName(const JsonReader& in, const char* key, const Json& found, const Names& names) {
   const std::vector<std::string> known(names.begin(), names.end());
   const auto name = std::ranges::find(known, found.is_string() ? found.get<std::string>() : "");
-  if (name == known.end()) in.Expect(key, "one of " + Join(known), found);
+  if (name == known.end()) in.Expect(key, Format("one of {}", Join(known)), found);
   return static_cast<Place>(name - known.begin());
 }
 
@@ -92,13 +93,13 @@ const Json& ListByMember(const JsonReader& in, const char* key, int nodes) {
   return *list;
 }
 
-AimedBlow ReadAimedBlow(const JsonReader& in) {
+AimedCrash ReadAimedCrash(const JsonReader& in) {
   const std::vector<std::string> keys = {"blow", "calls", "count", "times", "cuts"};
   in.RequireKeys(keys, keys);
   const Json& json = in.json();
-  AimedBlow aim = {PlaceOfName<StormBlow>(in, "blow", json["blow"], kBlowNames), in.Texts("calls"),
-                   in.Number("count", json["count"], kMostOfRound),
-                   in.Number("times", json["times"], kMostOfRound), in.Flag("cuts")};
+  AimedCrash aim = {PlaceOfName<CrashKind>(in, "blow", json["blow"], kCrashNames),
+                    in.Texts("calls"), in.Number("count", json["count"], kMostOfRound),
+                    in.Number("times", json["times"], kMostOfRound), in.Flag("cuts")};
   for (const std::string& call : aim.calls) PlaceOfName<size_t>(in, "calls", call, kFileCalls);
   return aim;
 }
@@ -112,7 +113,7 @@ FaultOrder ReadFaultOrder(const JsonReader& in) {
       .moment = PlaceOfName<FaultOrder::Moment>(in, "moment", json["moment"], kMomentNames),
       .messages = in.Number("messages", json["messages"], kMostOfRound, 0),
       .pauses = in.Flag("pauses"),
-      .blow = PlaceOfName<StormBlow>(in, "blow", json["blow"], kBlowNames),
+      .crash = PlaceOfName<CrashKind>(in, "blow", json["blow"], kCrashNames),
       .left_out = PlaceOfName<FaultOrder::Party>(in, "left-out", json["left-out"], kPartyNames)};
   for (const Json& party : json["struck"]) {
     order.struck.insert(PlaceOfName<FaultOrder::Party>(in, "struck", party, kPartyNames));
@@ -142,11 +143,11 @@ void ReadDrawnRound(const JsonReader& in, DrawnRounds* rounds) {
     round.late_answers =
         PlaceOfName<LeaderRound::LateAnswers>(in, "late-answers", *late, kLateAnswerNames);
   }
-  for (const Json& blow : ListByMember(in, "restarts", nodes)) {
-    round.restarts.push_back(PlaceOfName<StormBlow>(in, "restarts", blow, kBlowNames));
+  for (const Json& crash : ListByMember(in, "restarts", nodes)) {
+    round.restarts.push_back(PlaceOfName<CrashKind>(in, "restarts", crash, kCrashNames));
   }
   for (const Json& aim : ListByMember(in, "aimed", nodes)) {
-    round.aimed.push_back(ReadAimedBlow(in.Part("aimed", aim)));
+    round.aimed.push_back(ReadAimedCrash(in.Part("aimed", aim)));
   }
   if (const Json* order = in.Find("order")) round.order = ReadFaultOrder(in.Part("order", *order));
   (*rounds)[{round.number, nodes}] = round;
@@ -165,7 +166,7 @@ DrawnRounds ReadDrawnRounds(const Json& list) {
   DrawnRounds rounds;
   for (size_t i = 0; i < list.size(); ++i) {
     const auto quote = [](const Json& value) { return DumpJson(value); };
-    ReadDrawnRound(JsonReader(list[i], "drawn[" + std::to_string(i) + "]", quote), &rounds);
+    ReadDrawnRound(JsonReader(list[i], Format("drawn[{}]", i), quote), &rounds);
   }
   return rounds;
 }

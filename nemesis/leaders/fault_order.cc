@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/random.h"
 
 namespace cleave {
@@ -16,7 +17,7 @@ constexpr std::array kMomentsOfBlock = {FaultOrder::kBeforeCut, FaultOrder::kAft
 /// The card at this place, from 0 on. The deck is shuffled again whenever it is used up.
 template <typename Card>
 Card DealCard(std::vector<Card> deck, uint64_t seed, const std::string& name, int64_t place) {
-  Random::For(seed, name + " " + std::to_string(place / std::ssize(deck))).Shuffle(deck);
+  Random::For(seed, Format("{} {}", name, place / std::ssize(deck))).Shuffle(deck);
   return deck[place % std::ssize(deck)];
 }
 
@@ -60,13 +61,13 @@ std::optional<FaultOrder> DrawFaultOrder(uint64_t seed, int64_t round) {
   for (int64_t place = 0; place < in_block; ++place) earlier += moment_at(place) == moment;
 
   FaultOrder order =
-      DealCard(StrikesAtMoment(moment), seed, "strikes " + std::to_string(moment), earlier);
+      DealCard(StrikesAtMoment(moment), seed, Format("strikes {}", int{moment}), earlier);
   order.moment = moment;
   if (moment == FaultOrder::kInElection) {
     // A vote is the second message, or the fourth after a pre-vote.
     order.messages = DealCard<int>({1, 2, 2, 2, 2, 3, 4, 4}, seed, "messages", earlier);
   }
-  Random random = Random::For(seed, "majority " + std::to_string(round));
+  Random random = Random::For(seed, Format("majority {}", round));
   if (!order.pauses && random.Chance(kChanceOfAnyMajority)) {
     order.left_out = static_cast<FaultOrder::Party>(random.Below(FaultOrder::kVoters + 1));
   }

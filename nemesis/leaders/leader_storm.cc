@@ -20,8 +20,6 @@ constexpr char kTooFewForStorm[] = "this storm needs three or more nodes that ta
 class LeaderStorm : public DrawingFault {
  public:
   asio::awaitable<Json> Choose(FaultContext& context, Json parameters) override {
-    // Users have stored schedules with these two keys, which every storm now implies.
-    for (const char* stored : {"wide", "reorders"}) TakeMember(stored, &parameters);
     RequireMembers(parameters,
                    {"shape", "seed", "timeout-ms", "rounds", "without", "blackouts", kDrawnCourse});
     if (context.StoreNodes() < kFewestNodesOfStorm) throw FaultError(kTooFewForStorm);

@@ -1,5 +1,6 @@
 // Plays the end of a round whose order is drawn, from the leader's last acknowledgement until the
 // next majority serves.
+#include "harness/base/format.h"
 #include "harness/history/verdict_words.h"
 #include "nemesis/leaders/script.h"
 
@@ -14,7 +15,7 @@ asio::awaitable<void> LeaderScript::PlayInDrawnOrder() {
     if (round_.tail > 0 && !order.pauses) {
       const std::vector<Op> tail = load_.Writes(round_.tail);
       load_.Send(old, tail, StormLoad::Purpose::kBulk);
-      Tell("it got " + Grouped(tail.size()) + " more");
+      Tell(Format("it got {} more", Grouped(tail.size())));
       co_await work_.Wait(timeout_ * random_.Between(1, 10) / 100);
     }
     cuts_at_crash_ = true;
@@ -65,17 +66,17 @@ asio::awaitable<void> LeaderScript::InterruptElection(std::vector<int>* follower
   co_await work_.Wait(kTimeoutsOfElection * timeout_, closed);
   const std::optional<int> candidate = links_->Interrupted();
   Connect({});
-  if (!candidate) co_return Tell(Names(electors) + " were connected for a while");
+  if (!candidate) co_return Tell(Format("{} were connected for a while", Names(electors)));
   std::iter_swap(followers->begin(), std::ranges::find(*followers, *candidate));
-  Tell(NodeAt(*candidate).name() + " spoke first among " + Names(electors) +
-       ", whose links closed after " + CountOf(messages, "message"));
+  Tell(Format("{} spoke first among {}, whose links closed after {}", NodeAt(*candidate).name(),
+              Names(electors), CountOf(messages, "message")));
   // If it has won, its log will contradict that of the next leader.
   if (round_.tail > 0) load_.Send(*candidate, load_.Writes(2));
 }
 
 asio::awaitable<void> LeaderScript::Strike(FaultOrder order, std::vector<int> followers,
                                            std::string circumstance) {
-  std::vector<StormBlows::Victim> victims;
+  std::vector<StormCrashes::Victim> victims;
   for (const FaultOrder::Party party : order.struck) {
     // The old leader starts first, so that it is likely to be the next candidate.
     const bool waits = party != FaultOrder::kLeader && order.struck.contains(FaultOrder::kLeader);
@@ -84,7 +85,8 @@ asio::awaitable<void> LeaderScript::Strike(FaultOrder order, std::vector<int> fo
       victims.push_back({&NodeAt(node), waits ? timeout_ / 2 : StormTime()});
     }
   }
-  if (order.blow != StormBlow::kNone) co_await blows_.CrashAll(victims, order.blow, random_.Next());
+  if (order.crash != CrashKind::kNone)
+    co_await crashes_.CrashAll(victims, order.crash, random_.Next());
 }
 
 /// The crashed node alone has the last writes among the nodes that are connected now.
@@ -104,7 +106,7 @@ asio::awaitable<void> LeaderScript::LetMajorityServe(std::vector<int> preferred)
   Connect(majorities_->Choose(std::move(preferred), false));
   const auto paused = [this](int node) { return stage_.paused.contains(&NodeAt(node)); };
   if (std::ranges::any_of(connected_, paused)) ResumeAll();
-  Tell("then " + Names(connected_) + " were connected");
+  Tell(Format("then {} were connected", Names(connected_)));
   co_await AwaitLeader();
 }
 

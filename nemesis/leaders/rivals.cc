@@ -1,5 +1,6 @@
 // The step of a round that aims at a second vote in one term. Two sides have a majority only with
 // the old leader, which gets their requests for votes at the same moment.
+#include "harness/base/format.h"
 #include "nemesis/leaders/script.h"
 
 namespace cleave {
@@ -31,8 +32,8 @@ asio::awaitable<void> LeaderScript::LetRivalsAskForVotes() {
     }
   }
   links_->Connect({}, open);
-  const std::string text = NodeAt(leader_).name() + " reached all, while " + Names(left) +
-                           " could not reach " + Names(right);
+  const std::string text = Format("{} reached all, while {} could not reach {}",
+                                  NodeAt(leader_).name(), Names(left), Names(right));
   Tell(text);
   marked_links_ = text + ".";
   Mark(StormStep::kLinks, {followers.begin(), followers.end()}, marked_links_);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/random.h"
 #include "nemesis/leaders/fault_order.h"
 
@@ -19,7 +20,7 @@ constexpr double kOften = 0.5, kSometimes = 0.25;
 class RoundDice {
  public:
   RoundDice(const LeaderStormPlan& plan, int64_t number)
-      : plan_(plan), random_(Random::For(plan.seed, "round " + std::to_string(number))) {}
+      : plan_(plan), random_(Random::For(plan.seed, Format("round {}", number))) {}
 
   uint64_t Seed() { return random_.Next(); }
   bool Has(double chance, const char* ingredient = "") {
@@ -28,25 +29,25 @@ class RoundDice {
   bool Allows(const char* ingredient) const { return !plan_.without.contains(ingredient); }
   int OneOf(const std::vector<int>& values) { return values[random_.Below(values.size())]; }
 
-  StormBlow Crash(double chance, double of_power_loss) {
+  CrashKind Crash(double chance, double of_power_loss) {
     const bool kills = Has(chance, "kill"), power = Has(of_power_loss, "power-loss");
-    const StormBlow loss = Has(kOften) ? StormBlow::kTornPowerLoss : StormBlow::kPowerLoss;
-    return !kills ? StormBlow::kNone : power ? loss : StormBlow::kKill;
+    const CrashKind loss = Has(kOften) ? CrashKind::kTornPowerLoss : CrashKind::kPowerLoss;
+    return !kills ? CrashKind::kNone : power ? loss : CrashKind::kKill;
   }
 
   /// A store writes and syncs all the time, but mostly makes and removes files for its snapshots.
   /// A power loss often undoes a half-done step, so most crashes are kills.
-  AimedBlow Aim() {
+  AimedCrash Aim() {
     // A node that restarts takes its snapshot again, so one absence serves for several points.
-    constexpr int kBlowsInSnapshot = 4;
+    constexpr int kCrashesInSnapshot = 4;
     constexpr double kChanceOfUsualCalls = 0.15;
-    AimedBlow aim = {Crash(1, kSometimes), {"write", "sync"}, OneOf({1, 2, 3, 5, 8})};
+    AimedCrash aim = {Crash(1, kSometimes), {"write", "sync"}, OneOf({1, 2, 3, 5, 8})};
     if (!Has(kChanceOfUsualCalls)) {
-      aim = {aim.blow, {"create", "rename", "remove", "truncate", "link"}, 1, kBlowsInSnapshot};
+      aim = {aim.crash, {"create", "rename", "remove", "truncate", "link"}, 1, kCrashesInSnapshot};
     }
-    const bool fails = Has(kSometimes, "error-point") && aim.blow != StormBlow::kNone;
-    if (!Has(1, "crash-point")) aim.blow = StormBlow::kNone;
-    if (fails) aim.blow = StormBlow::kDiskError;
+    const bool fails = Has(kSometimes, "error-point") && aim.crash != CrashKind::kNone;
+    if (!Has(1, "crash-point")) aim.crash = CrashKind::kNone;
+    if (fails) aim.crash = CrashKind::kDiskError;
     return aim;
   }
 
@@ -119,7 +120,7 @@ void VaryUsualRound(RoundDice& dice, bool blackouts, DrawnTail tail, LeaderRound
   round->one_way = round->slow = round->false_start = round->pauses = round->follower_reads = false;
   round->returns = true;
   round->bare_majority = !late;
-  std::ranges::fill(round->restarts, StormBlow::kNone);
+  std::ranges::fill(round->restarts, CrashKind::kNone);
   const auto when = dice.Has(kSometimes) ? LeaderRound::kBeforeWaking : LeaderRound::kAfterWaking;
   if (late && dice.Has(1, "late-answers") && dice.Has(1, "pause")) round->late_answers = when;
   round->blackout = !late && dice.Has(1, "kill") && dice.Has(1, "power-loss");
@@ -128,7 +129,7 @@ void VaryUsualRound(RoundDice& dice, bool blackouts, DrawnTail tail, LeaderRound
 /// The steps that have a place in the usual order give way to the drawn one. The logs are equal, so
 /// that the first candidate wins, and a tail is always open.
 void ReorderRound(FaultOrder order, RoundDice& dice, DrawnTail tail, LeaderRound* round) {
-  if (!order.pauses && !order.struck.empty()) order.blow = dice.Crash(1, kOften);
+  if (!order.pauses && !order.struck.empty()) order.crash = dice.Crash(1, kOften);
   order.pauses = order.pauses && dice.Allows("pause");
   round->returns = true;
   round->tail = dice.Allows("tail") ? tail.length : 0;
@@ -156,8 +157,8 @@ void VarySnapshotRound(int nodes, RoundDice& dice, LeaderRound* round) {
   };
   if (steps(round->number + 1) && dice.Has(1, "tail")) round->tail = kLongestTail;
   if (CycleOfRound(nodes, round->number) == SnapshotCycle::kCrashes) {
-    AimedBlow aim = dice.Aim();
-    if (aim.blow == StormBlow::kNone || !dice.Allows("absence") || !dice.Allows("order")) return;
+    AimedCrash aim = dice.Aim();
+    if (aim.crash == CrashKind::kNone || !dice.Allows("absence") || !dice.Allows("order")) return;
     aim.times = 1;
     aim.cuts = round->long_absence = true;
     round->aimed.assign(nodes, aim);
@@ -169,11 +170,11 @@ void VarySnapshotRound(int nodes, RoundDice& dice, LeaderRound* round) {
   round->aimed.clear();
 }
 
-StormBlow BlowWithout(const std::set<std::string>& without, StormBlow blow) {
-  if (without.contains("kill") || blow == StormBlow::kNone) return StormBlow::kNone;
+CrashKind CrashWithout(const std::set<std::string>& without, CrashKind crash) {
+  if (without.contains("kill") || crash == CrashKind::kNone) return CrashKind::kNone;
   const bool left_out =
-      without.contains(blow == StormBlow::kDiskError ? "error-point" : "power-loss");
-  return left_out ? StormBlow::kKill : blow;
+      without.contains(crash == CrashKind::kDiskError ? "error-point" : "power-loss");
+  return left_out ? CrashKind::kKill : crash;
 }
 
 /// It changes nothing in a round that was drawn without these ingredients.
@@ -196,18 +197,18 @@ LeaderRound RoundWithout(const std::set<std::string>& without, LeaderRound round
   for (const auto& [ingredient, flag] : kNeeds) round.*flag = round.*flag && !lacks(ingredient);
   if (lacks("tail")) round.tail = 0;
   if (lacks("late-answers") || lacks("pause")) round.late_answers = LeaderRound::kNever;
-  for (StormBlow& blow : round.restarts) blow = BlowWithout(without, blow);
-  for (AimedBlow& aim : round.aimed) {
-    aim.blow = BlowWithout(without, aim.blow);
-    if (lacks("crash-point") && aim.blow != StormBlow::kDiskError) aim.blow = StormBlow::kNone;
+  for (CrashKind& crash : round.restarts) crash = CrashWithout(without, crash);
+  for (AimedCrash& aim : round.aimed) {
+    aim.crash = CrashWithout(without, aim.crash);
+    if (lacks("crash-point") && aim.crash != CrashKind::kDiskError) aim.crash = CrashKind::kNone;
   }
-  if (round.CutsAtCrash() && (lacks("order") || round.aimed[0].blow == StormBlow::kNone)) {
+  if (round.CutsAtCrash() && (lacks("order") || round.aimed[0].crash == CrashKind::kNone)) {
     round.long_absence = false;
   }
   if (!round.long_absence) round.aimed.clear();
   if (lacks("order")) round.order.reset();
   if (!round.order) return round;
-  round.order->blow = BlowWithout(without, round.order->blow);
+  round.order->crash = CrashWithout(without, round.order->crash);
   round.order->pauses = round.order->pauses && !lacks("pause");
   return round;
 }

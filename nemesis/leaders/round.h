@@ -19,18 +19,18 @@ inline constexpr std::array kStormIngredients = {
     "late-answers", "follower-reads", "rivals", "order"};
 
 /// What happens to a server. It starts again at once.
-enum class StormBlow : uint8_t { kNone, kKill, kPowerLoss, kTornPowerLoss, kDiskError };
+enum class CrashKind : uint8_t { kNone, kKill, kPowerLoss, kTornPowerLoss, kDiskError };
 
-/// Blows at these system calls. Each takes the `count`th point that no such blow has hit yet.
-struct AimedBlow {
-  StormBlow blow = StormBlow::kNone;
+/// Crashes at these system calls. Each takes the `count`th point that no such crash has hit yet.
+struct AimedCrash {
+  CrashKind crash = CrashKind::kNone;
   std::vector<std::string> calls = {};
   int count = 1, times = 1;
   /// The links close before the server starts again, so that no other node can repair it. It then
   /// forms the next majority with the absent nodes.
   bool cuts = false;
 
-  bool operator==(const AimedBlow&) const = default;
+  bool operator==(const AimedCrash&) const = default;
 };
 
 /// When a round's pause or crash comes, whom it strikes, and who forms the next majority.
@@ -44,7 +44,7 @@ struct FaultOrder {
   int messages = 0;  // of the election that arrive, each in answer to the one before
   std::set<Party> struck = {};
   bool pauses = false;
-  StormBlow blow = StormBlow::kNone;
+  CrashKind crash = CrashKind::kNone;
   Party left_out = kLeader;  // of the next majority
 
   bool operator==(const FaultOrder&) const = default;
@@ -56,7 +56,7 @@ struct LeaderRound {
   uint64_t seed = 0;  // chooses the nodes and the keys
 
   bool long_absence = false;          // the absent nodes miss enough writes to need a snapshot
-  std::vector<AimedBlow> aimed = {};  // by node, during that absence and the return
+  std::vector<AimedCrash> aimed = {};  // by node, during that absence and the return
   bool returns = true;
   bool drops_at_return = false;  // the messages that were held for the absent nodes
   int reads = 3, writes = 1;
@@ -65,7 +65,7 @@ struct LeaderRound {
   bool slow = false;            // all links, from the last write until the next leader serves
   int tail = 0;                 // writes that the leader cannot commit
   bool one_way = false;         // a follower gets the tail, and cannot answer
-  std::vector<StormBlow> restarts = {};  // by node
+  std::vector<CrashKind> restarts = {};  // by node
   bool drops = false;                    // the same messages, before the election
   bool false_start = false;              // a candidate is heard, but its answers are held
   bool pauses = false;                   // the old leader

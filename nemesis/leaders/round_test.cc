@@ -29,11 +29,11 @@ TEST(LeaderRounds, LeavingOutAnIngredientChangesNoOther) {
   for (int place = 0; place < 100; ++place) {
     LeaderRound round = DrawLeaderRound({}, 5, place);
     tails += std::exchange(round.tail, 0) > 0;
-    for (StormBlow& blow : round.restarts) {
-      power_losses += blow > StormBlow::kKill;
-      blow = std::min(blow, StormBlow::kKill);
+    for (CrashKind& crash : round.restarts) {
+      power_losses += crash > CrashKind::kKill;
+      crash = std::min(crash, CrashKind::kKill);
     }
-    if (round.order) round.order->blow = std::min(round.order->blow, StormBlow::kKill);
+    if (round.order) round.order->crash = std::min(round.order->crash, CrashKind::kKill);
     round.blackout = false;
     EXPECT_EQ(DrawLeaderRound({.without = {"tail", "power-loss"}}, 5, place), round);
   }
@@ -45,8 +45,8 @@ TEST(LeaderRounds, EachNodeCanLeadBetweenTwoAbsencesAndWithoutKillsNoServerIsStr
   for (int place = 3; place < 60; ++place) {
     const LeaderRound round = DrawLeaderRound({.snapshots = true, .without = {"kill"}}, 3, place);
     EXPECT_TRUE(!round.long_absence || place % 3 == 0);
-    EXPECT_EQ(round.restarts, std::vector(3, StormBlow::kNone));
-    for (const AimedBlow& aim : round.aimed) EXPECT_EQ(aim.blow, StormBlow::kNone);
+    EXPECT_EQ(round.restarts, std::vector(3, CrashKind::kNone));
+    for (const AimedCrash& aim : round.aimed) EXPECT_EQ(aim.crash, CrashKind::kNone);
   }
 }
 
@@ -134,7 +134,7 @@ TEST(LeaderRounds, AnyMajorityMayFollowAnyMomentAndNoAvoidedFaultComes) {
   std::set<std::pair<int, int>> seen;
   for (const FaultOrder& order : OrdersOfStorm({.without = {"kill", "pause"}}, 2000)) {
     seen.emplace(order.moment, order.left_out);
-    EXPECT_TRUE(!order.pauses && order.blow == StormBlow::kNone);
+    EXPECT_TRUE(!order.pauses && order.crash == CrashKind::kNone);
   }
   EXPECT_EQ(seen.size(), 9U);
 }

@@ -2,6 +2,7 @@
 // stale_reads.cc has the steps that aim at reads, and reordered.cc those in a drawn order.
 #include "nemesis/leaders/script.h"
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/clients/answers.h"
@@ -54,8 +55,8 @@ LeaderScript::LeaderScript(FaultContext& context, const asio::any_io_executor& e
                          : timeout),
       work_(executor, [this] { return ended_ || context_.actions->scene_held; }),
       load_(context, work_, timeout_),
-      blows_(context, work_,
-             [this](const Node& node, const std::string& words) { NoteCrash(node, words); }),
+      crashes_(context, work_,
+               [this](const Node& node, const std::string& words) { NoteCrash(node, words); }),
       nodes_(NodesOfStorm(context)),
       file_(context.directory / kRoundsFile, std::ios::app) {
   PlayAmong(nodes_);
@@ -126,7 +127,7 @@ asio::awaitable<void> LeaderScript::Reunite() {
   ResumeAll();
   Connect(members());
   co_await work_.Wait(timeout_ / 2);
-  for (const int node : nodes_) co_await blows_.Restart(NodeAt(node), StormBlow::kNone, 0);
+  for (const int node : nodes_) co_await crashes_.Restart(NodeAt(node), CrashKind::kNone, 0);
   co_await AwaitLeader();
   // The check of the recovery has the last word on a store that stays down.
   if (leader_ < 0) stage_.winds_down = true;
@@ -150,7 +151,7 @@ asio::awaitable<void> LeaderScript::Play() {
   if (round_.long_absence && !absent_.empty()) co_await LetAbsentFallBehind();
   if (round_.outgrows_tail && !round_.long_absence && !absent_.empty()) co_await OutgrowTail();
   if (leader_ >= 0 && round_.returns && !absent_.empty() && !crashed_) co_await LetAbsentReturn();
-  co_await blows_.Lift();
+  co_await crashes_.Lift();
   if (crashed_) {
     co_await RelyOnCrashed(*crashed_);
   } else if (leader_ >= 0) {
@@ -159,8 +160,8 @@ asio::awaitable<void> LeaderScript::Play() {
     auto rest = round_.order ? PlayInDrawnOrder() : PlayInUsualOrder();
     co_await std::move(rest);
   }
-  if (steps_.empty() && leader_ >= 0) steps_.push_back(NodeAt(leader_).name() + " served");
-  const std::string story = (group_.empty() ? "" : "in " + group_ + ", ") + Join(steps_, "; ");
+  if (steps_.empty() && leader_ >= 0) steps_.push_back(Format("{} served", NodeAt(leader_).name()));
+  const std::string story = (group_.empty() ? "" : Format("in {}, ", group_)) + Join(steps_, "; ");
   Json line = {{"time", began.count()}, {"round", round_.number}, {"story", story}};
   if (!group_.empty()) line["group"] = group_;
   file_ << DumpJson(line) << std::endl;
@@ -204,15 +205,15 @@ asio::awaitable<void> LeaderScript::Commit() {
   if (round_.bare_majority && connected_ == members()) {
     order.insert(order.begin(), leader_);
     Connect(majorities_->Choose(order, false));
-    last = ", the last only on " + Names(connected_);
+    last = Format(", the last only on {}", Names(connected_));
   }
   has_last_write_ = connected_;
   // On slow links, no follower has learnt of the commit when the links close.
   if (round_.slow) links_->SetDelay(timeout_ / 10);
   ops = load_.Writes(1);
   const int closing = co_await load_.Ask(leader_, ops);
-  Tell(NodeAt(leader_).name() + " acknowledged " + CountOf(written + closing, "write") +
-       (closing > 0 ? last : ""));
+  Tell(Format("{} acknowledged {}{}", NodeAt(leader_).name(), CountOf(written + closing, "write"),
+              closing > 0 ? last : ""));
 }
 
 asio::awaitable<void> LeaderScript::CollectTail() {
@@ -226,17 +227,17 @@ asio::awaitable<void> LeaderScript::CollectTail() {
     const std::vector<Op> tail = load_.Writes(round_.tail);
     using enum StormLoad::Purpose;
     load_.Send(leader_, tail, round_.tail == 1 ? kLoneTail : kBulk);
-    Tell("it got " + Grouped(tail.size()) + " more while " +
-         (round_.one_way ? "only " + NodeAt(listener).name() : "nobody") + " heard it");
+    Tell(Format("it got {} more while {} heard it", Grouped(tail.size()),
+                round_.one_way ? Format("only {}", NodeAt(listener).name()) : "nobody"));
     co_await work_.Wait(timeout_ / 4);
   }
   Connect({});
 }
 
 asio::awaitable<void> LeaderScript::CutPower() {
-  std::vector<StormBlows::Victim> victims;
+  std::vector<StormCrashes::Victim> victims;
   for (const int node : has_last_write_) victims.push_back({&NodeAt(node)});
-  co_await blows_.CrashAll(victims, StormBlow::kPowerLoss, random_.Next());
+  co_await crashes_.CrashAll(victims, CrashKind::kPowerLoss, random_.Next());
 }
 
 asio::awaitable<void> LeaderScript::Elect() {
@@ -245,8 +246,8 @@ asio::awaitable<void> LeaderScript::Elect() {
   const size_t steps_before = steps_.size();
   size_t rank = 0;
   for (const int node : members()) {
-    const StormBlow blow = round_.restarts.empty() ? StormBlow::kNone : round_.restarts[rank++];
-    co_await blows_.Restart(NodeAt(node), blow, random_.Next());
+    const CrashKind crash = round_.restarts.empty() ? CrashKind::kNone : round_.restarts[rank++];
+    co_await crashes_.Restart(NodeAt(node), crash, random_.Next());
   }
   if (round_.drops && !late) links_->DropHeld(absent_);
   if (round_.silence) {
@@ -266,8 +267,8 @@ asio::awaitable<void> LeaderScript::Elect() {
   }
   if (round_.false_start) {
     Connect({}, {{order.back(), order[0]}});
-    Tell(NodeAt(order[0]).name() + " heard " + NodeAt(order.back()).name() +
-         ", and could not answer");
+    Tell(Format("{} heard {}, and could not answer", NodeAt(order[0]).name(),
+                NodeAt(order.back()).name()));
     co_await work_.Wait(3 * timeout_);
   }
   order.insert(round_.false_start ? order.begin() : order.end(), old);
@@ -277,7 +278,7 @@ asio::awaitable<void> LeaderScript::Elect() {
   } else if (round_.pauses) {
     Pause(old);
   }
-  Tell("then " + Names(connected_) + " were connected" + (round_.slow ? " by slow links" : ""));
+  Tell(Format("then {} were connected{}", Names(connected_), round_.slow ? " by slow links" : ""));
   co_await AwaitLeader();
   if (leader_ < 0 || connected_.contains(old)) co_return;
   if (measures_ && plain && (!wait_was_hindered_ || stage_.in_first_rounds)) {
@@ -292,16 +293,16 @@ void LeaderScript::Connect(const NodeGroup& group, const std::set<Link>& further
   connected_ = group;
   links_->Connect(group, further);
   const NodeGroup absent = Absent();
-  const std::string all = group_.empty() ? "All links" : "All links of " + group_;
+  const std::string all = group_.empty() ? "All links" : Format("All links of {}", group_);
   std::string text = all + (group.empty() ? " closed." : " opened.");
   if (!further.empty()) {
     NodeGroup listeners;
     for (const Link& link : further) listeners.insert(link.second);
-    text = all + " were closed, except from " + NodeAt(further.begin()->first).name() + " to " +
-           Names(listeners) + ".";
+    text = Format("{} were closed, except from {} to {}.", all,
+                  NodeAt(further.begin()->first).name(), Names(listeners));
   } else if (!group.empty() && !absent.empty()) {
-    text = Names(group) + " were connected, and " + Names(absent) +
-           (absent.size() == 1 ? " was" : " were") + " cut off.";
+    text = Format("{} were connected, and {} {} cut off.", Names(group), Names(absent),
+                  absent.size() == 1 ? "was" : "were");
   }
   const std::string before = std::exchange(marked_links_, text);
   if (!before.empty() && before != text) Mark(StormStep::kLinks, absent, text);
@@ -320,7 +321,7 @@ void LeaderScript::Pause(int node, const std::string& circumstance) {
   if (work_.over() || !paused.Running() || stage_.taken(paused)) return;
   stage_.paused.insert(&paused);
   paused.Pause();
-  const std::string text = paused.name() + " was paused" + circumstance;
+  const std::string text = Format("{} was paused{}", paused.name(), circumstance);
   Tell(text);
   Mark(StormStep::kPause, {node}, text + ".");
 }
@@ -329,7 +330,7 @@ void LeaderScript::ResumeAll(const std::string& circumstance) {
   for (const int node : members()) {
     if (work_.over() || stage_.paused.erase(&NodeAt(node)) == 0) continue;
     NodeAt(node).Resume();
-    Mark(StormStep::kResume, {node}, NodeAt(node).name() + " woke up" + circumstance + ".");
+    Mark(StormStep::kResume, {node}, Format("{} woke up{}.", NodeAt(node).name(), circumstance));
   }
 }
 
@@ -389,7 +390,7 @@ void LeaderScript::AddEvidence(Evidence* evidence) const {
   for (const auto& [group, rounds] : rounds_in_) {
     if (!group.empty() && rounds > 0) (*evidence)["rounds-by-group"][group] = rounds;
   }
-  blows_.AddEvidence(evidence);
+  crashes_.AddEvidence(evidence);
   for (const auto& [group, why] : undecided_) (*evidence)["undecided"][Names(group)] = why;
   if (!unavailable_.is_null()) (*evidence)["unavailable"] = unavailable_;
 }

@@ -9,7 +9,7 @@
 #include "harness/history/faults/storm_steps.h"
 #include "nemesis/disk/snapshot_signs.h"
 #include "nemesis/leaders/absence_length.h"
-#include "nemesis/leaders/blows.h"
+#include "nemesis/leaders/crashes.h"
 #include "nemesis/leaders/load.h"
 #include "nemesis/leaders/switched_links.h"
 
@@ -119,7 +119,7 @@ class LeaderScript {
   StormTime longest_wait_ = {};       // after which a majority has served
   StormWork work_;
   StormLoad load_;
-  StormBlows blows_;
+  StormCrashes crashes_;
   const NodeGroup nodes_;
   std::map<NodeGroup, KnownMajorities> known_;  // by their members
   KnownMajorities* majorities_ = nullptr;

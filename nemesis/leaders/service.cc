@@ -1,5 +1,6 @@
 // Waits until the connected nodes of a storm serve. Many stores stop a replica that has noticed
 // damage, while its process lives on. Healing or a restart would hide that, so the cut stays.
+#include "harness/base/format.h"
 #include "harness/record/severity.h"
 #include "harness/run/live/store_view.h"
 #include "harness/run/nodes/nodes.h"
@@ -20,7 +21,7 @@ struct LeaderScript::Patience {
   bool RanOut() const { return waited() > limit; }
   bool LacksServer() const {
     const auto ended = [this](int node) { return !script.NodeAt(node).Running(); };
-    return !script.blows_.Striking() && std::ranges::any_of(script.connected_, ended);
+    return !script.crashes_.Striking() && std::ranges::any_of(script.connected_, ended);
   }
   bool GivesUp() {
     constexpr int kSlowTimeouts = 12, kHalfCutTimeouts = 4, kUsualTimeouts = 4;
@@ -103,7 +104,7 @@ asio::awaitable<void> LeaderScript::AwaitLeader() {
   const bool declared = context_.view->groups().shape().source == StoreShape::kDeclared;
   if (must && !short_group && (!some || declared)) co_return Accuse(patience.waited(), *served);
   undecided_[connected_] =
-      short_group      ? "they have no majority of the replica group " + *short_group
+      short_group      ? Format("they have no majority of the replica group {}", *short_group)
       : some           ? "they served only some keys, which further replica groups would explain"
       : !stage_.blames ? "they did not, but the store need not survive a wrong clock"
                        : "they did not, which a fixed primary or a missing vote would explain";
@@ -156,7 +157,7 @@ void LeaderScript::Accuse(StormTime waited, Served served) {
   for (const int node : connected_) {
     unavailable_["logs"][NodeAt(node).name()] = EndOfNewestLog(NodeAt(node));
   }
-  context_.mark(kViolationMark, {{"what", Names(connected_) + " did not serve"},
+  context_.mark(kViolationMark, {{"what", Format("{} did not serve", Names(connected_))},
                                  {"anomaly", kMajorityUnavailable}});
 }
 

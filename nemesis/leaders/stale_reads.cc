@@ -1,5 +1,6 @@
 // The steps of a round that aim at reads. A leader may serve one only on fresh evidence that it
 // still leads, and an old answer that arrives late can pass for such evidence.
+#include "harness/base/format.h"
 #include "harness/run/sleep.h"
 #include "nemesis/leaders/script.h"
 
@@ -33,7 +34,7 @@ asio::awaitable<void> LeaderScript::WakeWithRead(int node, std::string circumsta
   load_.Send(node, load_.ReadOfNewest());
   co_await work_.Wait(Moment());
   ResumeAll(circumstance);
-  Tell(NodeAt(node).name() + " woke up" + circumstance);
+  Tell(Format("{} woke up{}", NodeAt(node).name(), circumstance));
 }
 
 /// The links deliver in turn, so that one follower's answer can meet another's repeated request.

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/history/verdict_words.h"
@@ -61,8 +62,7 @@ std::string Overtime::Wanted() const {
   };
   const auto proven = [this](const std::string& fault) { return run_.Proven(fault); };
   std::vector<std::string> open = stage_.named;
-  if (std::ranges::none_of(stage_.package, proven))
-    open.insert(open.end(), stage_.package.begin(), stage_.package.end());
+  if (std::ranges::none_of(stage_.package, proven)) open.append_range(stage_.package);
   std::erase_if(open, [&](const std::string& fault) {
     return proven(fault) || attempts(fault) >= kMostAttempts;
   });
@@ -121,8 +121,9 @@ std::string Overtime::Words() const {
   std::vector<std::string> faults;
   faults.reserve(attempts_.size());
   for (const auto& [fault, attempts] : attempts_) faults.push_back(fault);
-  return "the run went on for " + Duration(now_ - began_) + ", because " +
-         (faults.empty() ? "the store had hardly served" : Join(faults) + " had not taken effect");
+  return Format("the run went on for {}, because {}", Duration(now_ - began_),
+                faults.empty() ? "the store had hardly served"
+                               : Format("{} had not taken effect", Join(faults)));
 }
 
 }  // namespace cleave

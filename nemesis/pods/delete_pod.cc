@@ -2,6 +2,7 @@
 // ones, so healing only waits for them. The evidence is each pod's uid before and after.
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/run/faults/deletable_pod.h"
 #include "nemesis/choice.h"
 #include "nemesis/settle.h"
@@ -11,7 +12,7 @@ namespace {
 
 DeletablePod& PodOfNode(Node& node) {
   auto* const pod = dynamic_cast<DeletablePod*>(&node);
-  if (pod == nullptr) throw FaultError(node.name() + " is no pod");
+  if (pod == nullptr) throw FaultError(Format("{} is no pod", node.name()));
   return *pod;
 }
 

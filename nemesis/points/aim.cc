@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/run/faults/call_traps.h"
 
@@ -68,7 +69,8 @@ CallAim ReadCallAim(const JsonReader& in) {
 std::string PlaceOfHit(const Json& hit) {
   std::vector<std::string> sides;
   for (const char* side : {"after", "before"}) {
-    if (hit.contains(side)) sides.push_back(side + (" `" + hit[side].get<std::string>()) + "`");
+    if (hit.contains(side))
+      sides.push_back(Format("{}{}`", side, " `" + hit[side].get<std::string>()));
   }
   return Join(sides, " and ");
 }

@@ -1,8 +1,9 @@
 // See call_cue.h.
 #include "nemesis/points/call_cue.h"
 
+#include "harness/base/format.h"
 #include "harness/history/faults/requested_fault.h"
-#include "nemesis/points/strike.h"
+#include "nemesis/points/point_action.h"
 #include "nemesis/registry.h"
 
 namespace cleave {
@@ -19,7 +20,7 @@ void CallCue::Await(const Cue* cue, const std::string& node) {
   Json trap = cue->call.Trap(KindsOfCalls(cue->call.OnSockets()));
   trap["after"] = true;
   trap["freeze"] = cue->delay == 0;
-  awaited_ = std::make_unique<Ambush>(executor_, nodes, trap);
+  awaited_ = std::make_unique<TrapSet>(executor_, nodes, trap);
 }
 
 bool CallCue::Happened() { return awaited_ && awaited_->node() != nullptr; }
@@ -58,13 +59,13 @@ void CallCue::Explain(const std::string& fault, Json* evidence) const {
   Json hit = held_->hit(), shown;
   const bool struck = evidence->contains("pids") && (*evidence)["pids"].contains(met_->node);
   if (met_->delay > 0) {
-    shown["place"] = fault + " began " + std::to_string(met_->delay / kMillisecond) +
-                     " ms after `" + hit.value("after", "") + "` on " + met_->node;
+    shown["place"] = Format("{} began {} ms after `{}` on {}", fault, met_->delay / kMillisecond,
+                            hit.value("after", ""), met_->node);
   } else if (struck && (fault == "kill" || fault == "power-loss")) {
-    const auto effect = fault == "kill" ? PointStrike::kKill : PointStrike::kPowerLoss;
+    const auto effect = fault == "kill" ? PointAction::kKill : PointAction::kPowerLoss;
     shown["place"] = DescribeStrike(effect, met_->node, hit);
   } else {
-    shown["place"] = fault + " began while " + met_->node + " stood " + PlaceOfHit(hit);
+    shown["place"] = Format("{} began while {} stood {}", fault, met_->node, PlaceOfHit(hit));
   }
   shown["last-calls"] = hit.value("last-calls", Json::array());
   shown["point"] = hit["point"];

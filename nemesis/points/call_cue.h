@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "nemesis/points/ambush.h"
+#include "nemesis/points/trap_set.h"
 #include "nemesis/schedules/cue.h"
 
 namespace cleave {
@@ -33,7 +33,7 @@ class CallCue {
   const asio::any_io_executor executor_;
   Cluster& cluster_;
   std::optional<Cue> cue_, met_;
-  std::unique_ptr<Ambush> awaited_, held_;
+  std::unique_ptr<TrapSet> awaited_, held_;
 };
 
 }  // namespace cleave

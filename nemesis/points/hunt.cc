@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/sleep.h"
 #include "nemesis/choice.h"
@@ -97,20 +98,20 @@ asio::awaitable<void> PointHunt::Hunt() {
   Json trap;
   if (!missed) trap = searches ? Search() : aim_.Trap(setup_.strike->calls);
   co_await SetTrap(trap);
-  if (!ambush_) co_return;
+  if (!traps_) co_return;
   trap_set_ = true;
   // A point that was named is awaited until the fault stops.
   const int64_t limit = !searches ? INT32_MAX : patience_ + (search_.restart ? start_time_ : 0);
   const std::function<bool()> sprung = [this] {
-    return ambush_->node() != nullptr || !ambush_->error().empty();
+    return traps_->node() != nullptr || !traps_->error().empty();
   };
   if (!co_await Wait(limit, sprung)) co_return;
-  if (!search_.wanted.empty() && ambush_->hit().value("point", Json()) != Json(search_.wanted)) {
+  if (!search_.wanted.empty() && traps_->hit().value("point", Json()) != Json(search_.wanted)) {
     setup_.book.Missed(search_.wanted);
   }
-  if (ambush_->node() != nullptr) co_return co_await Strike();
-  if (!ambush_->error().empty()) throw FaultError(ambush_->error());
-  ambush_->Lift();
+  if (traps_->node() != nullptr) co_return co_await Strike();
+  if (!traps_->error().empty()) throw FaultError(traps_->error());
+  traps_->Lift();
   co_await Learn();
 }
 
@@ -140,18 +141,18 @@ asio::awaitable<void> PointHunt::Learn() {
   if (points == 0 && evidence_.contains("why") && !setup_.strike->OnSockets()) {
     evidence_["why"] = "the servers made no such call on a file in their data directories";
   }
-  if (own_disks_ || setup_.strike->effect != PointStrike::kPowerLoss) co_return;
+  if (own_disks_ || setup_.strike->effect != PointAction::kPowerLoss) co_return;
   evidence_["instead-of"] = std::exchange(parameters_["how"], "kill");
-  setup_.strike = &FindPointStrike(kCrashPoint, "kill");
+  setup_.strike = &FindPointAction(kCrashPoint, "kill");
 }
 
 Json PointHunt::Search() {
-  const PointStrike& strike = *setup_.strike;
+  const PointAction& strike = *setup_.strike;
   if (parameters_.value("rare", false)) {
     search_.trap = setup_.book.TrapAtRarePoints(strike.how, strike.calls, patience_, random_);
     return search_.trap;
   }
-  const bool may_restart = strike.effect != PointStrike::kStall && !strike.OnSockets();
+  const bool may_restart = strike.effect != PointAction::kStall && !strike.OnSockets();
   start_time_ += patience_ / 5;
   search_ =
       setup_.book.Search(strike.how, strike.calls, may_restart, patience_, start_time_, random_);
@@ -179,17 +180,17 @@ asio::awaitable<void> PointHunt::SetTrap(Json trap) {
   if (!trap.is_null()) {
     trap["freeze"] = setup_.strike->Crashes();
     const auto executor = co_await asio::this_coro::executor;
-    ambush_ = std::make_unique<Ambush>(executor, nodes_, trap);
-    const std::function<bool()> set = [this] { return ambush_->Settled(); };
+    traps_ = std::make_unique<TrapSet>(executor, nodes_, trap);
+    const std::function<bool()> set = [this] { return traps_->Settled(); };
     if (!co_await Wait(kLongestRecovery, set)) co_return;
   }
   if (restarts) co_await setup_.context.holds.Start(setup_.context.target, *victim_);
 }
 
 asio::awaitable<void> PointHunt::Strike() {
-  const PointStrike& strike = *setup_.strike;
-  const Json hit = ambush_->hit();
-  Node& node = *(victim_ = ambush_->node());
+  const PointAction& strike = *setup_.strike;
+  const Json hit = traps_->hit();
+  Node& node = *(victim_ = traps_->node());
   if (aim_.empty()) {
     // A replay lets the load go on for as long, unless the point may not come twice.
     for (const Json& delay : search_.trap["delays"]) {
@@ -201,16 +202,16 @@ asio::awaitable<void> PointHunt::Strike() {
     setup_.book.Struck(hit.value("point", ""), strike.how);
   }
   parameters_["nodes"] = Json::array({node.name()});
-  failed_file_ = strike.effect == PointStrike::kError && !strike.OnSockets();
+  failed_file_ = strike.effect == PointAction::kError && !strike.OnSockets();
   setup_.amend(parameters_, failed_file_);
-  evidence_["why"] = node.name() + " ended before it was struck";
+  evidence_["why"] = Format("{} ended before it was struck", node.name());
   const int64_t struck = Age();
   std::string what;
   if (strike.Crashes()) {
     co_await Crash(node);
     if (!evidence_.value("gone", false)) co_return;
-  } else if (strike.effect == PointStrike::kError) {
-    const Json failed = co_await ambush_->Fail(strike.how);
+  } else if (strike.effect == PointAction::kError) {
+    const Json failed = co_await traps_->Fail(strike.how);
     if (failed.is_object()) what = failed.value("error", "");
     if (what.empty()) co_return;
   } else {
@@ -218,7 +219,7 @@ asio::awaitable<void> PointHunt::Strike() {
     what = Duration((Age() - struck) * kMillisecond);
   }
   if (abandoned_) co_return;
-  ambush_->Lift();
+  traps_->Lift();
   evidence_.erase("why");
   Evidence shown = {{"place", DescribeStrike(strike.effect, node.name(), hit, what)},
                     {"last-calls", hit.value("last-calls", Json::array())},
@@ -228,7 +229,7 @@ asio::awaitable<void> PointHunt::Strike() {
   shown.update(evidence_);
   evidence_ = std::move(shown);
   co_await Learn();
-  if (!aim_.empty() || strike.effect == PointStrike::kStall) co_return;
+  if (!aim_.empty() || strike.effect == PointAction::kStall) co_return;
   // Most nodes come back at once. Some stay away for an election, or to notice their error.
   const bool long_away = !strike.Crashes() || random_.Chance(0.2);
   co_await Wait(random_.Between(interval_ / 50, long_away ? interval_ / 2 : interval_ / 10));
@@ -238,7 +239,7 @@ asio::awaitable<void> PointHunt::Crash(Node& node) {
   co_await Wait(kHoldBeforeCrash);
   if (abandoned_) co_return;
   Json parameters = {{"nodes", parameters_["nodes"]}};
-  const bool power = setup_.strike->effect == PointStrike::kPowerLoss;
+  const bool power = setup_.strike->effect == PointAction::kPowerLoss;
   if (power) {
     for (const char* member : {"unsynced", "seed"}) parameters[member] = parameters_[member];
     parameters["strict"] = std::string_view(setup_.strike->how).ends_with(kStrictShape);
@@ -255,15 +256,15 @@ asio::awaitable<void> PointHunt::End() {
   ending_ = true;
   asio::steady_timer timer(co_await asio::this_coro::executor);
   for (;;) {
-    if (!running_ && ambush_) ambush_->Lift();
-    if (!running_ && (!ambush_ || ambush_->Settled())) break;
+    if (!running_ && traps_) traps_->Lift();
+    if (!running_ && (!traps_ || traps_->Settled())) break;
     timer.expires_after(std::chrono::milliseconds(2));
     co_await timer.async_wait(asio::use_awaitable);
   }
-  if (!aim_.empty() && !evidence_.contains("place") && ambush_ && ambush_->node() == nullptr) {
+  if (!aim_.empty() && !evidence_.contains("place") && traps_ && traps_->node() == nullptr) {
     Json named;
     aim_.WriteInto(&named);
-    if (ambush_->error().empty()) evidence_["why"] = "no call matched " + DumpJson(named);
+    if (traps_->error().empty()) evidence_["why"] = Format("no call matched {}", DumpJson(named));
   }
   Target& target = setup_.context.target;
   if (failed_file_) {

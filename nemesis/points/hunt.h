@@ -3,10 +3,10 @@
 
 #include <memory>
 
-#include "nemesis/points/ambush.h"
+#include "nemesis/points/point_action.h"
 #include "nemesis/points/point_book.h"
 #include "nemesis/points/point_fault.h"
-#include "nemesis/points/strike.h"
+#include "nemesis/points/trap_set.h"
 
 namespace cleave {
 
@@ -16,7 +16,7 @@ class PointHunt {
     FaultContext& context;
     PointBook& book;
     std::string name;  // see PointBook::busy
-    const PointStrike* strike;
+    const PointAction* strike;
     Json parameters;
     PointFault::Amend amend;
     Node* recovering = nullptr;  // the node that the last hunt has started again
@@ -61,7 +61,7 @@ class PointHunt {
   const Clock::time_point began_ = Clock::now();
   std::vector<Node*> nodes_;  // that get the trap
   PointSearch search_;
-  std::unique_ptr<Ambush> ambush_;
+  std::unique_ptr<TrapSet> traps_;
   Node* victim_ = nullptr;
   Evidence evidence_ = Evidence::object();
   int64_t start_time_ = 0;  // of the last recovery, in milliseconds

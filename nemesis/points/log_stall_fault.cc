@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/json_reader.h"
 #include "harness/history/faults/log_stalls.h"
@@ -13,26 +14,26 @@
 #include "harness/run/sleep.h"
 #include "harness/run/spawn.h"
 #include "nemesis/choice.h"
-#include "nemesis/points/ambush.h"
 #include "nemesis/points/point_book.h"
 #include "nemesis/points/stall_choice.h"
+#include "nemesis/points/trap_set.h"
 #include "nemesis/registry.h"
 
 namespace cleave {
 namespace {
 
 /// The stalls from a start to its stop. Times are milliseconds.
-class StallCourse {
+class StallProgress {
  public:
-  StallCourse(FaultContext& context, PointBook& book, Json parameters, PointFault::Amend amend)
+  StallProgress(FaultContext& context, PointBook& book, Json parameters, PointFault::Amend amend)
       : context_(context), book_(book), asked_(std::move(parameters)), amend_(std::move(amend)) {
     choice_.lines = asked_.value("lines", std::vector<std::string>());
     choice_.seed = asked_.at("seed");
     if (choice_.lines.empty()) choice_.earlier = book_.StrikesOf(kLogShape);
   }
 
-  static void Begin(const std::shared_ptr<StallCourse>& self, const asio::any_io_executor& executor,
-                    Node& node) {
+  static void Begin(const std::shared_ptr<StallProgress>& self,
+                    const asio::any_io_executor& executor, Node& node) {
     ++self->working_;
     asio::co_spawn(executor, self->StallAgainAndAgain(node),
                    [self](const std::exception_ptr& error) {
@@ -71,7 +72,7 @@ class StallCourse {
   std::string WhyNone() const {
     if (!error_.empty()) return error_;
     if (choice_.lines.empty()) return "no server wrote a log line, or its output is buffered";
-    return "no server logged the words of " + Shorten(DumpJson(choice_.lines), 200);
+    return Format("no server logged the words of {}", Shorten(DumpJson(choice_.lines), 200));
   }
 
   int64_t Timeout() const {
@@ -96,18 +97,17 @@ class StallCourse {
       return !ending_ && Now() >= rested_ && holding_ < most_at_once_;
     };
     while (!ending_) {
-      Ambush ambush(executor, only, choice_.Trap(Timeout()));
-      while (may_stall() && ambush.node() == nullptr && ambush.error().empty()) co_await Tick();
-      if (may_stall() && ambush.node() != nullptr)
-        co_await Hold(node, TextAt(ambush.hit(), "text"));
+      TrapSet traps(executor, only, choice_.Trap(Timeout()));
+      while (may_stall() && traps.node() == nullptr && traps.error().empty()) co_await Tick();
+      if (may_stall() && traps.node() != nullptr) co_await Hold(node, TextAt(traps.hit(), "text"));
       if (abandoned_) co_return;
-      if (ambush.node() != nullptr) NoteDelay(node);  // also if it was another node's turn
-      ambush.Lift();
+      if (traps.node() != nullptr) NoteDelay(node);  // also if it was another node's turn
+      traps.Lift();
       // The lines that follow at once belong to the same step, and the thread must get through it.
       const int64_t next = Now() + Timeout() / 2;
-      while (!abandoned_ && !ambush.Settled()) co_await Tick();
+      while (!abandoned_ && !traps.Settled()) co_await Tick();
       while (!ending_ && (Now() < next || !may_stall())) co_await Tick();
-      if (!ambush.error().empty()) throw FaultError(error_ = ambush.error());
+      if (!traps.error().empty()) throw FaultError(error_ = traps.error());
     }
   }
 
@@ -167,8 +167,8 @@ std::vector<std::string> NamedLines(const Json& parameters) {
   if (lines.empty()) throw FaultError("\"lines\" is empty; leave it out to stall at any line");
   for (const std::string& line : lines) {
     if (LineHas(line, line)) continue;
-    throw FaultError(DumpJson(line) +
-                     " names no log line, because only words without digits count");
+    throw FaultError(
+        Format("{} names no log line, because only words without digits count", DumpJson(line)));
   }
   return lines;
 }
@@ -190,7 +190,7 @@ class LogStallFault : public PointFault {
     for (const char* selector : {"shape", "how"}) {
       const Json named = TakeMember(selector, &parameters);
       if (named.is_null() || named == Json(kLogShape)) continue;
-      throw FaultError("a stall at log lines cannot have the selector " + DumpJson(named));
+      throw FaultError(Format("a stall at log lines cannot have the selector {}", DumpJson(named)));
     }
     parameters["shape"] = kLogShape;
     if (parameters.contains("nodes")) NodesFromJson(context.cluster, parameters["nodes"], "nodes");
@@ -205,11 +205,11 @@ class LogStallFault : public PointFault {
 
   asio::awaitable<void> Inject(FaultContext& context, const Json& parameters) override {
     const auto executor = co_await asio::this_coro::executor;
-    course_ = std::make_shared<StallCourse>(context, *book_, parameters, amend_);
+    course_ = std::make_shared<StallProgress>(context, *book_, parameters, amend_);
     const Json& named = ListAt(parameters, "nodes");
     for (const auto& node : context.cluster.nodes().first(context.StoreNodes())) {
       if (named.empty() || std::count(named.begin(), named.end(), node->name()) > 0) {
-        StallCourse::Begin(course_, executor, *node);
+        StallProgress::Begin(course_, executor, *node);
       }
     }
   }
@@ -227,7 +227,7 @@ class LogStallFault : public PointFault {
  private:
   PointBook* book_ = nullptr;
   Amend amend_;
-  std::shared_ptr<StallCourse> course_;
+  std::shared_ptr<StallProgress> course_;
 };
 
 }  // namespace

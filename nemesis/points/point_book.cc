@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/base/write_file.h"
@@ -43,8 +44,8 @@ std::string PointBook::Remember(const std::filesystem::path& file) {
   try {
     strikes_ = ReadStrikes(file);
   } catch (const std::exception& error) {
-    return "cannot read " + file.string() + ", so this run forgets what was hit; delete it to " +
-           "begin anew: " + error.what();
+    return Format("cannot read {}, so this run forgets what was hit; delete it to begin anew: {}",
+                  file.string(), error.what());
   }
   file_ = file;
   return "";
@@ -80,7 +81,7 @@ void PointBook::Struck(const std::map<std::string, int64_t>& points, const std::
     ReplaceFile(file_, DumpJson(json, 1) + "\n");
     strikes_ = std::move(all);
   } catch (const std::exception& error) {
-    problem_ = "cannot remember the points in " + file_.string() + ": " + error.what();
+    problem_ = Format("cannot remember the points in {}: {}", file_.string(), error.what());
   }
 }
 
@@ -91,9 +92,10 @@ void PointBook::Learn(const std::string& node, const Json& seen) {
   const bool restarted = std::exchange(before.life, life) != life && !first;
   recoveries_ += restarted;
   if (seen.contains("unlisted") && problem_.empty()) {
-    problem_ =
-        node + " has more points than the " + std::to_string(seen.at("points").size()) +
-        " that Cleave lists, so the search never chooses the others. A schedule can name them";
+    problem_ = Format(
+        "{} has more points than the {} that Cleave lists, so the search never chooses the others. "
+        "A schedule can name them",
+        node, seen.at("points").size());
   }
   for (const Json& row : seen.at("points")) {
     const std::string name = row.at(0);

@@ -4,7 +4,7 @@
 
 #include <csignal>
 
-#include "harness/base/words.h"
+#include "harness/base/format.h"
 #include "harness/run/faults/call_traps.h"
 #include "harness/run/spawn.h"
 #include "nemesis/exit_signs.h"
@@ -29,11 +29,11 @@ class HuntingFault : public PointFault {
   }
 
   asio::awaitable<Json> Choose(FaultContext& context, Json parameters) override {
-    return ChoosePointStrike(fault_, context, std::move(parameters));
+    return ChoosePointAction(fault_, context, std::move(parameters));
   }
 
   asio::awaitable<void> Inject(FaultContext& context, const Json& parameters) override {
-    const PointStrike* strike = &FindPointStrike(fault_, parameters["how"]);
+    const PointAction* strike = &FindPointAction(fault_, parameters["how"]);
     Node* const recovering = hunt_ ? hunt_->victim() : nullptr;
     PointHunt::Setup setup = {context, *book_, name_, strike, parameters, amend_, recovering};
     hunt_ = std::make_shared<PointHunt>(std::move(setup));
@@ -67,7 +67,7 @@ class HuntingFault : public PointFault {
 FaultInfo RowOfPointFault(const char* name, const char* summary, unsigned traits) {
   FaultInfo row = {
       name, "points", summary, {}, [name] { return std::make_unique<HuntingFault>(name); }};
-  for (const PointStrike& strike : PointStrikes()) {
+  for (const PointAction& strike : PointActions()) {
     if (strike.fault != row.name) continue;
     row.shapes.emplace_back(strike.how);
     if (!strike.usual) row.only_named.emplace_back(strike.how);
@@ -86,10 +86,10 @@ FaultInfo CrashPointRow() {
   FaultInfo row = RowOfPointFault(
       kCrashPoint, "a node is killed or loses power between two system calls", kEndsServers);
   row.also_needs = "FUSE";
-  for (const PointStrike& strike : PointStrikes()) {
+  for (const PointAction& strike : PointActions()) {
     if (strike.fault != row.name) continue;
     FaultInfo& selected = AddSelectorRow(&row, strike.how);
-    if (strike.effect == PointStrike::kKill) selected.also_needs.clear();
+    if (strike.effect == PointAction::kKill) selected.also_needs.clear();
   }
   row.traits |= kHasFallback;  // Without a disk of its own, it still kills.
   return row;
@@ -99,7 +99,8 @@ FaultInfo ErrorPointRow() {
   FaultInfo row =
       RowOfPointFault(kErrorPoint, "one system call on a file or a socket fails", kHealsByRestart);
   row.excuses = Excuses::kGivingUp;
-  row.exit_signs = {Join({kWordsOfFullDisk, kWordsOfDiskError, kWordsOfSocketError}, "|"), SIGBUS};
+  row.exit_signs = {Format("{}|{}|{}", kWordsOfFullDisk, kWordsOfDiskError, kWordsOfSocketError),
+                    SIGBUS};
   return row;
 }
 

@@ -107,8 +107,13 @@ void UpgradeSchedule(Json* file) {
   file->erase("seed");  // test.json has it.
   if (ListAt(*file, "faults").empty()) return;
   for (Json& step : (*file)["faults"]) {
-    if (!At(step, "value").contains("which")) continue;
+    if (!At(step, "value").is_object()) continue;
     Json& value = step["value"];
+    // Every storm of leaders implies these two.
+    if (TextAt(value, "shape") == "leaders") {
+      for (const char* key : {"wide", "reorders"}) value.erase(key);
+    }
+    if (!value.contains("which")) continue;
     Json shape = TakeMember("which", &value);
     if (!value.contains("shape")) value["shape"] = std::move(shape);
   }

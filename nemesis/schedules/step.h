@@ -16,7 +16,7 @@ struct ScheduledFault {
   struct AtMove {
     enum Role : uint8_t { kNone, kOnward, kStrike, kHold, kHoldAgain, kSequel };
     Role role = kNone;
-    size_t number = 0;        // of a strike in MoveStrikes, or of the moment that a step waits for
+    size_t number = 0;        // of a strike in MoveFaults, or of the moment that a step waits for
     std::string turn = {};    // the name of a strike; for a hold and its sequel, that of the sequel
     std::string action = {};  // that moves the shard
   };

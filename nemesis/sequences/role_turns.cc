@@ -43,7 +43,7 @@ std::vector<RoleTurn> TurnsOf(const FaultSequence& sequence, const SequenceLimit
     turn.limits = {turn.role->nodes, limits.faults, limits.avoid};
     if (!turn.role->store) continue;
     const std::vector<std::string>& more = turn.role->store->avoid;
-    turn.limits.avoid.insert(turn.limits.avoid.end(), more.begin(), more.end());
+    turn.limits.avoid.append_range(more);
   }
   std::erase_if(turns,
                 [&](const RoleTurn& turn) { return FaultsOfSteps(sequence, turn.limits).empty(); });

@@ -1,6 +1,7 @@
 // In a stack, a sequence plays once for each role that it suits, or for each link between two.
 #pragma once
 
+#include "harness/base/format.h"
 #include "nemesis/sequences/sequences.h"
 
 namespace cleave {
@@ -21,7 +22,7 @@ std::vector<std::pair<const StackRole*, const StackRole*>> LinksOfStack(
 
 /// "app/cache", as --nemesis partition takes it.
 inline std::string NameOfLink(const StackRole& role, const StackRole& other) {
-  return role.name + "/" + other.name;
+  return Format("{}/{}", role.name, other.name);
 }
 
 /// The history has this event once the faults have ended. It lists the links that were "unused",

@@ -13,7 +13,7 @@
 #include "nemesis/registry.h"
 #include "nemesis/schedules/named_nodes.h"
 #include "nemesis/sequences/last_writes.h"
-#include "nemesis/sequences/move_strikes.h"
+#include "nemesis/sequences/move_faults.h"
 #include "nemesis/sequences/sequence_order.h"
 #include "nemesis/sequences/store_pace.h"
 #include "nemesis/sequences/work_steps.h"
@@ -291,7 +291,7 @@ class SequenceGuide : public StepGuide {
     const StoreShape shape = stage_.shape ? stage_.shape() : StoreShape::OneGroup(nodes.all);
     if (step.role == kSequel) return AimSequel(step.turn, move_, shape, random_);
     move_met_ = call_ == kOpen;
-    return AimAtMove(MoveStrikes().at(step.number), move_, shape, nodes, random_);
+    return AimAtMove(MoveFaults().at(step.number), move_, shape, nodes, random_);
   }
 
   void ForgetStep() {

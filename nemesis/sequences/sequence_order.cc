@@ -112,7 +112,7 @@ void SequenceOrder::AddOnce(const Played& played, FaultSteps* steps) {
     if (of_moves && text == kAnyAction && unused == faults.end() && !moves_.empty()) {
       chosen[text] = moves_[random_.Below(moves_.size())];
     } else if (of_moves && Alternatives(text).size() > 1) {
-      chosen[text] = MoveStrikes()[turn.strike].fault();
+      chosen[text] = MoveFaults()[turn.strike].fault();
     }
     unused_.erase(chosen[text]);
   }

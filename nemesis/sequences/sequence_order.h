@@ -13,7 +13,7 @@
 #include "harness/record/request/test_options.h"
 #include "harness/run/target.h"
 #include "nemesis/schedules/step_guide.h"
-#include "nemesis/sequences/move_strikes.h"
+#include "nemesis/sequences/move_faults.h"
 #include "nemesis/sequences/role_turns.h"
 #include "nemesis/sequences/sequences.h"
 

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "harness/base/check.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/user_json.h"
 #include "harness/history/faults/requested_fault.h"
@@ -13,9 +14,9 @@
 #include "nemesis/choice.h"
 #include "nemesis/node_words.h"
 #include "nemesis/package.h"
-#include "nemesis/points/strike.h"
+#include "nemesis/points/point_action.h"
 #include "nemesis/registry.h"
-#include "nemesis/sequences/move_strikes.h"
+#include "nemesis/sequences/move_faults.h"
 #include "nemesis/sequences/role_turns.h"
 
 namespace cleave {
@@ -85,22 +86,22 @@ NodeSet NodesCalled(const ScheduledFault& step, const std::vector<std::string>& 
 }
 
 [[noreturn]] void RefuseSequence(const FaultSequence& sequence, const SequenceLimits& limits) {
-  const std::string subject = "the sequence " + sequence.name;
+  const std::string subject = Format("the sequence {}", sequence.name);
   const bool suits_a_role =
       !TurnsOf(sequence, {1, ExpandPackages({"all"}, 3), {}, limits.roles}).empty();
   if (sequence.on != FaultSequence::kAllNodes && !suits_a_role)
-    throw UsageError(subject + " " + sequence.summary + ", and the target has no such role");
+    throw UsageError(Format("{} {}, and the target has no such role", subject, sequence.summary));
   if (limits.nodes < sequence.nodes) {
-    throw UsageError(subject + " needs --nodes " + std::to_string(sequence.nodes) + " or more");
+    throw UsageError(Format("{} needs --nodes {} or more", subject, sequence.nodes));
   }
   const std::vector<std::string> avoid = AvoidedOnAnyNode(limits);
   std::set<std::string> needs;
   for (const Json& step : sequence.steps) {
     if (step.contains("start")) needs.insert(Join(Alternatives(step.value("start", "")), " or "));
   }
-  throw UsageError(subject + " needs these faults in --nemesis, without a selector: " +
-                   Join({needs.begin(), needs.end()}, "; ") +
-                   (avoid.empty() ? "" : "\n  the target avoids " + Join(avoid)));
+  throw UsageError(Format("{} needs these faults in --nemesis, without a selector: {}{}", subject,
+                          Join({needs.begin(), needs.end()}, "; "),
+                          avoid.empty() ? "" : Format("\n  the target avoids {}", Join(avoid))));
 }
 
 }  // namespace
@@ -123,7 +124,7 @@ bool IsAvoided(const std::vector<std::string>& avoid, const std::string& fault,
                const std::string& shape) {
   const FaultInfo* info = FindFault(fault);
   // A store that need not survive a fault need not survive it at a point either.
-  for (const PointStrike& strike : PointStrikes()) {
+  for (const PointAction& strike : PointActions()) {
     if (fault != strike.fault || shape != strike.how) continue;
     if (IsAvoided(avoid, strike.like, "one")) return true;
   }
@@ -169,7 +170,7 @@ std::vector<std::string> ShapesLeft(const std::string& fault, const SequenceLimi
   std::vector<std::string> words;
   if (info.shapes.empty() && !IsAvoided(limits.avoid, fault)) words.push_back(fault);
   for (const std::string& shape : UsualShapes(info)) {
-    const std::string word = Join({fault, shape}, ":");
+    const std::string word = Format("{}:{}", fault, shape);
     const bool all = limits.nodes == 1 && IsAvoided(limits.avoid, fault, "all");
     if (all || IsAvoided(limits.avoid, fault, shape)) continue;
     if (!ValidateNemesis({word}, limits.nodes)) words.push_back(word);

@@ -2,8 +2,8 @@
 #include "nemesis/sequences/wait_clock.h"
 
 #include <algorithm>
-#include <format>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/history/faster_time.h"
 #include "harness/history/faults/requested_fault.h"
@@ -141,7 +141,7 @@ int64_t WaitClock::NodesTimeSince(int64_t time, int64_t now) const {
 
 std::string WaitClock::WhyUnproven() const {
   const std::string obstacle = time_ == nullptr ? "" : time_->Obstacle();
-  return std::format(
+  return Format(
       "the application may have a longer timeout, and Cleave could not let hours pass, because {}; "
       "name that timeout as \"lease\"",
       obstacle.empty() ? "other work went on" : obstacle);

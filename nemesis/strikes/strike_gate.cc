@@ -13,7 +13,7 @@ void StrikeGate::SlowDown(int64_t delay_ms, uint64_t seed) {
   constexpr double kShareOfSlowLinks = 0.1, kSlowLink = 4;
   const std::lock_guard lock(mutex_);
   Random random = Random::For(seed, "delays");
-  for (const Link& link : RequestStrike{.kind = RequestStrike::kHoldAll}.Links(nodes_)) {
+  for (const Link& link : RequestFault{.kind = RequestFault::kHoldAll}.Links(nodes_)) {
     const double share = random.Chance(kShareOfSlowLinks) ? kSlowLink : random.Unit();
     delays_[link] = static_cast<int64_t>(share * static_cast<double>(delay_ms * kMillisecond));
   }
@@ -24,7 +24,7 @@ void StrikeGate::SlowDownLinksTo(int node, int64_t nanoseconds) {
   for (int from = 0; from < nodes_; ++from) delays_[{from, node}] = nanoseconds;
 }
 
-void StrikeGate::Aim(const RequestStrike& strike, int64_t now, std::function<void()> sprung) {
+void StrikeGate::Aim(const RequestFault& strike, int64_t now, std::function<void()> sprung) {
   const std::lock_guard lock(mutex_);
   trap_ = {strike, now, std::move(sprung)};
 }
@@ -34,13 +34,13 @@ bool StrikeGate::Disarm() {
   return !std::exchange(trap_, std::nullopt).has_value();
 }
 
-void StrikeGate::Spring(const RequestStrike& strike, int64_t now) {
+void StrikeGate::Spring(const RequestFault& strike, int64_t now) {
   const std::lock_guard lock(mutex_);
   Close(strike, now);
 }
 
-void StrikeGate::Close(const RequestStrike& strike, int64_t now) {
-  if (strike.kind == RequestStrike::kLoseAnswer) {
+void StrikeGate::Close(const RequestFault& strike, int64_t now) {
+  if (strike.kind == RequestFault::kLoseAnswer) {
     loses_ = {{strike.receiver(), strike.sender()}, now};
   } else if (strike.OnlyHolds()) {
     held_links_.push_back({strike.Links(nodes_), now + strike.ms * kMillisecond});

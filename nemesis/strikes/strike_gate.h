@@ -8,7 +8,7 @@
 #include <optional>
 
 #include "harness/run/faults/link_gate.h"
-#include "nemesis/strikes/request_strike.h"
+#include "nemesis/strikes/request_fault.h"
 
 namespace cleave {
 
@@ -27,11 +27,11 @@ class StrikeGate : public LinkGate {
   /// Until the next SlowDown, all links to the node have this delay.
   void SlowDownLinksTo(int node, int64_t nanoseconds);
   /// Counts the messages that come from now on. The relay's thread calls `sprung` at the strike's.
-  void Aim(const RequestStrike& strike, int64_t now, std::function<void()> sprung);
+  void Aim(const RequestFault& strike, int64_t now, std::function<void()> sprung);
   /// Stops counting. Returns whether the message had come.
   bool Disarm();
   /// Begins the strike without its message. The links of a strike at a node stay closed until Open.
-  void Spring(const RequestStrike& strike, int64_t now);
+  void Spring(const RequestFault& strike, int64_t now);
   void Open();
   void Hold(std::set<Link> links, int64_t until);
 
@@ -50,13 +50,13 @@ class StrikeGate : public LinkGate {
     bool felt = false;
   };
   struct Trap {
-    RequestStrike strike;
+    RequestFault strike;
     int64_t since;  // the next message must be younger
     std::function<void()> sprung;
     int counted = 0;
   };
 
-  void Close(const RequestStrike& strike, int64_t now);
+  void Close(const RequestFault& strike, int64_t now);
   bool IsHeld(Link link, int64_t now);
   /// Returns whether the message may pass.
   bool Count(Link link, int64_t came, int64_t now);

@@ -1,6 +1,7 @@
 // See strike_script.h.
 #include "nemesis/strikes/strike_script.h"
 
+#include "harness/base/format.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/nodes/on_node.h"
 #include "harness/run/sleep.h"
@@ -24,16 +25,16 @@ bool IsWideWrite(const Event& event) {
   return keys.size() > 1;
 }
 
-StormStep::Kind StepOfStrike(const RequestStrike& strike) {
-  if (strike.kind == RequestStrike::kStall) return StormStep::kPause;
-  if (strike.kind == RequestStrike::kAbsence) return StormStep::kAbsence;
-  if (strike.kind == RequestStrike::kLoseAnswer) return StormStep::kLostAnswer;
+StormStep::Kind StepOfStrike(const RequestFault& strike) {
+  if (strike.kind == RequestFault::kStall) return StormStep::kPause;
+  if (strike.kind == RequestFault::kAbsence) return StormStep::kAbsence;
+  if (strike.kind == RequestFault::kLoseAnswer) return StormStep::kLostAnswer;
   if (!strike.Crashes()) return StormStep::kHold;
-  return strike.death == RequestStrike::kKill ? StormStep::kKill : StormStep::kPowerLoss;
+  return strike.death == RequestFault::kKill ? StormStep::kKill : StormStep::kPowerLoss;
 }
 
-std::vector<int> NodesOfStrike(const RequestStrike& strike, int nodes) {
-  using enum RequestStrike::Kind;
+std::vector<int> NodesOfStrike(const RequestFault& strike, int nodes) {
+  using enum RequestFault::Kind;
   if (strike.kind == kHoldLink || strike.kind == kHoldPair || strike.kind == kLoseAnswer) {
     return {strike.sender(), strike.receiver()};
   }
@@ -47,7 +48,7 @@ std::vector<int> NodesOfStrike(const RequestStrike& strike, int nodes) {
 }  // namespace
 
 StrikeScript::StrikeScript(FaultContext& context, const asio::any_io_executor& executor,
-                           const Fault* owner, StrikeSpace space, std::vector<RequestStrike> given)
+                           const Fault* owner, StrikeSpace space, std::vector<RequestFault> given)
     : context_(context),
       owner_(owner),
       space_(std::move(space)),
@@ -99,7 +100,7 @@ void StrikeScript::AddEvidence(Evidence* evidence) const {
 asio::awaitable<void> StrikeScript::Play() {
   if (given_.empty()) co_await LearnTimeouts();
   for (int64_t place = 0; !ending_; ++place) {
-    RequestStrike strike;
+    RequestFault strike;
     if (given_.empty()) {
       if (const auto busy = gate_->BusyLinks(); !busy.empty()) space_.pairs = busy;
       strike = DrawStrike(space_, place);
@@ -114,7 +115,7 @@ asio::awaitable<void> StrikeScript::Play() {
 asio::awaitable<void> StrikeScript::LearnTimeouts() {
   constexpr int64_t kLongestHold = 5 * kSecond;
   const int64_t patience = std::min(context_.strikes->op_timeout, kLongestHold);
-  RequestStrike strike = {.number = 1, .kind = RequestStrike::kHoldAll};
+  RequestFault strike = {.number = 1, .kind = RequestFault::kHoldAll};
   const std::set<Link> links = strike.Links(context_.StoreNodes());
   space_.pairs.assign(links.begin(), links.end());
   space_.timeouts_ms = {std::max<int64_t>(1, patience / 4 / kMillisecond)};  // if none shows
@@ -145,15 +146,15 @@ asio::awaitable<void> StrikeScript::LearnTimeouts() {
   co_await Rest();
 }
 
-asio::awaitable<void> StrikeScript::PlayRound(RequestStrike strike) {
+asio::awaitable<void> StrikeScript::PlayRound(RequestFault strike) {
   const std::set<std::string>& without = space_.without;
-  if (without.contains("power-loss")) strike.death = RequestStrike::kKill;
+  if (without.contains("power-loss")) strike.death = RequestFault::kKill;
   gate_->SlowDown(without.contains("delay") ? 0 : strike.delay_ms, strike.seed);
   const std::vector<Node*> victims = VictimsOf(strike);
   if (!strike.DoesWithout(without) || !MayStop(victims)) co_return co_await Rest();
   Claim claim = victims.empty() ? nullptr : ClaimServers();
   // Work piles up before a slow node, so its death meets many requests between their phases.
-  const bool ails = strike.kind == RequestStrike::kAbsence;
+  const bool ails = strike.kind == RequestFault::kAbsence;
   const int64_t lag = ails && !without.contains("delay") ? strike.ms * kMillisecond / 150 : 0;
   if (ails && context_.strikes->slows_disks) {
     const std::chrono::milliseconds slower(std::max<int64_t>(1, strike.delay_ms / 4));
@@ -169,7 +170,7 @@ asio::awaitable<void> StrikeScript::PlayRound(RequestStrike strike) {
   Announce(strike, at_message);
   if (strike.Crashes()) {
     co_await Crash(strike, victims, std::move(claim));
-  } else if (strike.kind == RequestStrike::kStall) {
+  } else if (strike.kind == RequestFault::kStall) {
     co_await Stall(strike);
     claim.reset();
   } else if (strike.OnlyHolds()) {
@@ -177,7 +178,7 @@ asio::awaitable<void> StrikeScript::PlayRound(RequestStrike strike) {
     // The next strike waits a little, so that requests on the other links overtake the held ones.
     if (strike.overlaps) co_return co_await Wait(strike.ms * kMillisecond / 10);
   }
-  const bool alone = strike.kind == RequestStrike::kHoldPair && releases_.size() == 1;
+  const bool alone = strike.kind == RequestFault::kHoldPair && releases_.size() == 1;
   const int64_t middle = TimeInHistory() + strike.ms * kMillisecond / 2;
   if (!releases_.empty()) co_await Wait(releases_.rbegin()->first - NowInStrikes());
   // In a store with a quorum, a held link blocks at most the clients of one node.
@@ -187,7 +188,7 @@ asio::awaitable<void> StrikeScript::PlayRound(RequestStrike strike) {
   gate_->Open();
 }
 
-asio::awaitable<bool> StrikeScript::Spring(const RequestStrike& strike) {
+asio::awaitable<bool> StrikeScript::Spring(const RequestFault& strike) {
   const int64_t patience = 100 * kMillisecond + 2 * strike.message * strike.delay_ms * kMillisecond;
   const std::string& first = NodeAt(strike.pair.first).name();
   const auto sprung = std::make_shared<bool>(false);
@@ -218,14 +219,14 @@ asio::awaitable<bool> StrikeScript::Spring(const RequestStrike& strike) {
   co_return false;
 }
 
-asio::awaitable<bool> StrikeScript::SpringAfterWrite(const RequestStrike& strike,
+asio::awaitable<bool> StrikeScript::SpringAfterWrite(const RequestFault& strike,
                                                      int64_t least_wait) {
   const int64_t patience = 300 * kMillisecond + 20 * least_wait;
   const std::string& victim = NodeAt(strike.sender()).name();
   bool sprung = false;
   at_event_ = [&](const Event& event, int64_t wait) {
     if (sprung || event.type != EventType::kOk || !IsWideWrite(event) || wait < least_wait) return;
-    if (event.node == victim && strike.kind == RequestStrike::kAbsence) return;
+    if (event.node == victim && strike.kind == RequestFault::kAbsence) return;
     sprung = true;
     gate_->Spring(strike, NowInStrikes());
   };
@@ -236,7 +237,7 @@ asio::awaitable<bool> StrikeScript::SpringAfterWrite(const RequestStrike& strike
   co_return sprung;
 }
 
-asio::awaitable<void> StrikeScript::Stall(const RequestStrike& strike) {
+asio::awaitable<void> StrikeScript::Stall(const RequestFault& strike) {
   Node& node = NodeAt(strike.sender());
   try {
     node.Pause();
@@ -250,7 +251,7 @@ asio::awaitable<void> StrikeScript::Stall(const RequestStrike& strike) {
   Mark({StormStep::kResume, {node.name()}, "", strike.number});
 }
 
-asio::awaitable<void> StrikeScript::Crash(const RequestStrike& strike, std::vector<Node*> victims,
+asio::awaitable<void> StrikeScript::Crash(const RequestFault& strike, std::vector<Node*> victims,
                                           Claim claim) {
   constexpr int64_t kLongestStart = 60 * kSecond;
   const int64_t until = NowInStrikes() + strike.ms * kMillisecond;
@@ -261,12 +262,12 @@ asio::awaitable<void> StrikeScript::Crash(const RequestStrike& strike, std::vect
     co_await node->Kill();
   }
   for (Node* node : victims) {
-    const PowerLoss loss = {strike.death == RequestStrike::kTornPowerLoss, strike.seed};
-    if (strike.death != RequestStrike::kKill) co_await LosePowerOn(*node, loss);
-    ++counts_[strike.death == RequestStrike::kKill ? "kills" : "power-losses"];
+    const PowerLoss loss = {strike.death == RequestFault::kTornPowerLoss, strike.seed};
+    if (strike.death != RequestFault::kKill) co_await LosePowerOn(*node, loss);
+    ++counts_[strike.death == RequestFault::kKill ? "kills" : "power-losses"];
   }
   gate_->Open();
-  if (strike.kind == RequestStrike::kAbsence) {
+  if (strike.kind == RequestFault::kAbsence) {
     claim.reset();
     ++counts_["absences"];
     context_.strikes->patience = std::max(strike.ms * kMillisecond / 24, requests_.LongWait());
@@ -274,8 +275,11 @@ asio::awaitable<void> StrikeScript::Crash(const RequestStrike& strike, std::vect
     context_.strikes->patience = 0;
     while (OtherFaultWorks() && !ending_) co_await Sleep(kPollOfStrikes);
     if (!ending_) claim = ClaimServers();
-    Mark({StormStep::kRelease, {}, NodeAt(strike.sender()).name() + " restarted.", strike.number});
-  } else if (strike.kind == RequestStrike::kCrash && strike.pair.first != strike.pair.second) {
+    Mark({StormStep::kRelease,
+          {},
+          Format("{} restarted.", NodeAt(strike.sender()).name()),
+          strike.number});
+  } else if (strike.kind == RequestFault::kCrash && strike.pair.first != strike.pair.second) {
     gate_->Hold({strike.pair, {strike.pair.second, strike.pair.first}}, until);
     releases_.emplace(until, strike.number);
   }
@@ -316,9 +320,9 @@ asio::awaitable<void> StrikeScript::Rest() {
   co_await Wait(longest, serves);
 }
 
-std::vector<Node*> StrikeScript::VictimsOf(const RequestStrike& strike) const {
+std::vector<Node*> StrikeScript::VictimsOf(const RequestFault& strike) const {
   std::vector<Node*> victims;
-  if (!strike.Crashes() && strike.kind != RequestStrike::kStall) return victims;
+  if (!strike.Crashes() && strike.kind != RequestFault::kStall) return victims;
   for (const int node : NodesOfStrike(strike, context_.StoreNodes()))
     victims.push_back(&NodeAt(node));
   return victims;
@@ -344,15 +348,15 @@ StrikeScript::Claim StrikeScript::ClaimServers() const {
   return std::make_unique<ActionBoard::ServerClaim>(*context_.actions, std::vector<std::string>());
 }
 
-void StrikeScript::Announce(const RequestStrike& strike, bool at_message) {
+void StrikeScript::Announce(const RequestFault& strike, bool at_message) {
   if (given_.empty()) drawn_.push_back(strike);
   ++counts_["rounds"];
   counts_["at-messages"] += at_message;
   StormStep step = {StepOfStrike(strike), {}, strike.What() + ".", strike.number};
-  step.text =
-      (at_message ? strike.When() : "After a wait in vain for its moment") + ", " + step.text;
+  step.text = Format("{}, {}", at_message ? strike.When() : "After a wait in vain for its moment",
+                     step.text);
   if (strike.pair.first == strike.pair.second && strike.message > 0)
-    step.text = strike.When() + ", " + strike.What() + ".";
+    step.text = Format("{}, {}.", strike.When(), strike.What());
   for (const int node : NodesOfStrike(strike, context_.StoreNodes())) {
     step.nodes.push_back(NodeAt(node).name());
   }

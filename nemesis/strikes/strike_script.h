@@ -17,7 +17,7 @@ class StrikeScript : public std::enable_shared_from_this<StrikeScript> {
   /// It repeats the `given` strikes, or draws its own if there are none. `owner` holds the nodes
   /// that are away.
   StrikeScript(FaultContext& context, const asio::any_io_executor& executor, const Fault* owner,
-               StrikeSpace space, std::vector<RequestStrike> given);
+               StrikeSpace space, std::vector<RequestFault> given);
 
   const std::shared_ptr<StrikeGate>& gate() const { return gate_; }
   void Begin();
@@ -25,29 +25,29 @@ class StrikeScript : public std::enable_shared_from_this<StrikeScript> {
   asio::awaitable<void> End();
   void AddEvidence(Evidence* evidence) const;
   /// Those that it has drawn and played.
-  const std::vector<RequestStrike>& drawn() const { return drawn_; }
+  const std::vector<RequestFault>& drawn() const { return drawn_; }
 
  private:
   using Claim = std::unique_ptr<ActionBoard::ServerClaim>;
 
   asio::awaitable<void> Play();
   asio::awaitable<void> LearnTimeouts();
-  asio::awaitable<void> PlayRound(RequestStrike strike);
+  asio::awaitable<void> PlayRound(RequestFault strike);
   /// Waits for a request, and then for the strike's message. Returns whether that came.
-  asio::awaitable<bool> Spring(const RequestStrike& strike);
+  asio::awaitable<bool> Spring(const RequestFault& strike);
   /// The same for a strike that follows an acknowledgement, of a write that has taken this long.
-  asio::awaitable<bool> SpringAfterWrite(const RequestStrike& strike, int64_t least_wait);
-  asio::awaitable<void> Stall(const RequestStrike& strike);
-  asio::awaitable<void> Crash(const RequestStrike& strike, std::vector<Node*> victims, Claim claim);
+  asio::awaitable<bool> SpringAfterWrite(const RequestFault& strike, int64_t least_wait);
+  asio::awaitable<void> Stall(const RequestFault& strike);
+  asio::awaitable<void> Crash(const RequestFault& strike, std::vector<Node*> victims, Claim claim);
   asio::awaitable<void> StayAway(int64_t until);
   /// Until the store serves again.
   asio::awaitable<void> Rest();
 
-  std::vector<Node*> VictimsOf(const RequestStrike& strike) const;
+  std::vector<Node*> VictimsOf(const RequestFault& strike) const;
   bool MayStop(const std::vector<Node*>& nodes) const;
   bool OtherFaultWorks() const;
   Claim ClaimServers() const;
-  void Announce(const RequestStrike& strike, bool at_message);
+  void Announce(const RequestFault& strike, bool at_message);
   void Mark(StormStep step);
   /// Marks the end of the holds that are over.
   void MarkReleases();
@@ -60,13 +60,13 @@ class StrikeScript : public std::enable_shared_from_this<StrikeScript> {
   FaultContext& context_;
   const Fault* const owner_;
   StrikeSpace space_;
-  const std::vector<RequestStrike> given_;
+  const std::vector<RequestFault> given_;
   const std::shared_ptr<StrikeGate> gate_;
   asio::steady_timer timer_;
   std::ofstream rounds_file_;
   RequestWatch requests_;
   std::function<void(const Event&, int64_t wait)> at_event_;
-  std::vector<RequestStrike> drawn_;
+  std::vector<RequestFault> drawn_;
   std::multimap<int64_t, int64_t> releases_;  // the numbers of rounds, by the end of their holds
   std::map<std::string, int64_t> counts_;     // for the evidence
   std::exception_ptr error_;

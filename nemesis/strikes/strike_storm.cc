@@ -23,7 +23,7 @@ class StrikeStorm : public DrawingFault {
     RequireMembers(parameters, {"shape", "seed", "without", kDrawnCourse});
     CompleteNumber(kSeedNumber, context.random, &parameters);
     try {
-      ReadRequestStrikes(At(parameters, kDrawnCourse), context.StoreNodes());
+      ReadRequestFaults(At(parameters, kDrawnCourse), context.StoreNodes());
     } catch (const UsageError& error) {
       throw FaultError(error.what());
     }
@@ -42,8 +42,8 @@ class StrikeStorm : public DrawingFault {
                                .without = ReadStormWithout(parameters)};
     script_ = std::make_shared<StrikeScript>(
         context, executor, this, space,
-        ReadRequestStrikes(At(parameters, kDrawnCourse), context.StoreNodes()));
-    const std::set<Link> links = RequestStrike().Links(context.StoreNodes());
+        ReadRequestFaults(At(parameters, kDrawnCourse), context.StoreNodes()));
+    const std::set<Link> links = RequestFault().Links(context.StoreNodes());
     context.cluster.network().Disturb({.kind = Disturbance::kGate, .gate = script_->gate()},
                                       std::vector(links.begin(), links.end()));
     over_ = false;

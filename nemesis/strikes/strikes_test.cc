@@ -10,19 +10,19 @@ namespace cleave {
 namespace {
 
 StrikeSpace SpaceOfThreeNodes(uint64_t seed, std::vector<int64_t> timeouts_ms) {
-  const std::set<Link> links = RequestStrike().Links(3);
+  const std::set<Link> links = RequestFault().Links(3);
   return {seed, {links.begin(), links.end()}, std::move(timeouts_ms)};
 }
 
-TEST(RequestStrikes, EveryKindMeetsEveryLinkAndEveryMessage) {
-  constexpr size_t kKinds = RequestStrike::kAbsence + 1;
+TEST(RequestFaults, EveryKindMeetsEveryLinkAndEveryMessage) {
+  constexpr size_t kKinds = RequestFault::kAbsence + 1;
   for (uint64_t seed = 0; seed < 10; ++seed) {
     StrikeSpace space = SpaceOfThreeNodes(seed, {1000});
     space.needs_each_link = seed % 2 == 0;
     std::set<std::pair<int, Link>> links;
     std::set<std::pair<int, int>> messages;
     for (int64_t number = 0; number < 1000; ++number) {
-      const RequestStrike strike = DrawStrike(space, number);
+      const RequestFault strike = DrawStrike(space, number);
       links.insert({strike.kind, {strike.sender(), strike.receiver()}});
       messages.insert({strike.kind, strike.message});
     }
@@ -31,11 +31,11 @@ TEST(RequestStrikes, EveryKindMeetsEveryLinkAndEveryMessage) {
   }
 }
 
-TEST(RequestStrikes, WhileTwoNodesAreApartTheNextOneMeetsTheThird) {
+TEST(RequestFaults, WhileTwoNodesAreApartTheNextOneMeetsTheThird) {
   int overlaps = 0;
   for (int64_t number = 0; number < 300; ++number) {
     const StrikeSpace space = SpaceOfThreeNodes(number / 30, {1000});
-    const RequestStrike first = DrawStrike(space, number), next = DrawStrike(space, number + 1);
+    const RequestFault first = DrawStrike(space, number), next = DrawStrike(space, number + 1);
     if (!first.overlaps) continue;
     ++overlaps;
     EXPECT_EQ(next.sender(), 3 - first.pair.first - first.pair.second) << next.What();
@@ -43,36 +43,36 @@ TEST(RequestStrikes, WhileTwoNodesAreApartTheNextOneMeetsTheThird) {
   EXPECT_GT(overlaps, 50);
 }
 
-TEST(RequestStrikes, TheirLengthsFollowTheStoresTimeouts) {
+TEST(RequestFaults, TheirLengthsFollowTheStoresTimeouts) {
   for (int64_t number = 0; number < 300; ++number) {
-    const RequestStrike quick = DrawStrike(SpaceOfThreeNodes(1, {50, 200}), number);
-    const RequestStrike slow = DrawStrike(SpaceOfThreeNodes(1, {500, 2000}), number);
+    const RequestFault quick = DrawStrike(SpaceOfThreeNodes(1, {50, 200}), number);
+    const RequestFault slow = DrawStrike(SpaceOfThreeNodes(1, {500, 2000}), number);
     EXPECT_NEAR(slow.ms, 10 * quick.ms, 10) << slow.What();
   }
 }
 
-TEST(RequestStrikes, NeedNoIngredientThatIsLeftOut) {
+TEST(RequestFaults, NeedNoIngredientThatIsLeftOut) {
   StrikeSpace space = SpaceOfThreeNodes(1, {1000});
   space.without = {"kill", "pause", "reset", "delay"};
   for (int64_t number = 0; number < 100; ++number) {
-    const RequestStrike strike = DrawStrike(space, number);
+    const RequestFault strike = DrawStrike(space, number);
     EXPECT_TRUE(strike.OnlyHolds() && strike.delay_ms == 0) << strike.What();
   }
 }
 
-TEST(RequestStrikes, AreReadAsTheyWereWritten) {
-  std::vector<RequestStrike> strikes;
+TEST(RequestFaults, AreReadAsTheyWereWritten) {
+  std::vector<RequestFault> strikes;
   for (int n = 1; n < 60; ++n) strikes.push_back(DrawStrike(SpaceOfThreeNodes(2, {700}), n));
-  EXPECT_EQ(ToJson(ReadRequestStrikes(ToJson(strikes), 3)), ToJson(strikes));
+  EXPECT_EQ(ToJson(ReadRequestFaults(ToJson(strikes), 3)), ToJson(strikes));
   for (const char* wrong : {"[]", R"([{"strike": "hlod", "between": ["n1", "n2"]}])",
                             R"([{"strike": "stall", "between": ["n1", "n4"]}])",
                             R"([{"strike": "stall", "between": ["n1", "n2"], "ms": -1}])"}) {
-    EXPECT_THROW(ReadRequestStrikes(ParseJson(wrong), 3), UsageError) << wrong;
+    EXPECT_THROW(ReadRequestFaults(ParseJson(wrong), 3), UsageError) << wrong;
   }
 }
 
 /// n1 and n2 answer each other, while n3 talks to both. Returns how many of their messages passed.
-int MessagesThatPass(const RequestStrike& strike, int* sprung_at) {
+int MessagesThatPass(const RequestFault& strike, int* sprung_at) {
   StrikeGate gate(3);
   int passed = 0;
   gate.Aim(strike, 0, [&] { *sprung_at = passed + 1; });
@@ -86,7 +86,7 @@ int MessagesThatPass(const RequestStrike& strike, int* sprung_at) {
 }
 
 TEST(StrikeGate, AStrikeBeginsAtItsMessage) {
-  using enum RequestStrike::Kind;
+  using enum RequestFault::Kind;
   for (int message = 1; message <= 8; ++message) {
     for (const auto& [kind, further] : {std::pair(kHoldLink, -1),
                                         {kHoldAll, -1},
@@ -94,7 +94,7 @@ TEST(StrikeGate, AStrikeBeginsAtItsMessage) {
                                         {kLoseAnswer, 0},
                                         {kIsolate, 0},
                                         {kHoldOutbound, 1}}) {
-      const RequestStrike strike = {.kind = kind, .pair = {0, 1}, .message = message, .ms = 5};
+      const RequestFault strike = {.kind = kind, .pair = {0, 1}, .message = message, .ms = 5};
       int sprung_at = 0;
       EXPECT_EQ(MessagesThatPass(strike, &sprung_at), message + further) << strike.What();
       EXPECT_EQ(sprung_at, message);
@@ -104,7 +104,7 @@ TEST(StrikeGate, AStrikeBeginsAtItsMessage) {
 
 TEST(StrikeGate, AHoldEndsOnTimeAndSparesTheOtherLinks) {
   StrikeGate gate(3);
-  gate.Spring({.kind = RequestStrike::kHoldLink, .pair = {0, 1}, .ms = 5}, 0);
+  gate.Spring({.kind = RequestFault::kHoldLink, .pair = {0, 1}, .ms = 5}, 0);
   EXPECT_TRUE(gate.Admit({1, 0}, 100, 0, 0));
   EXPECT_EQ(gate.counts().holds, 0);
   EXPECT_FALSE(gate.Admit({0, 1}, 100, 0, 5 * kMillisecond - 1));

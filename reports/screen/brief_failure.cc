@@ -1,9 +1,9 @@
 // See brief_failure.h.
 #include "reports/screen/brief_failure.h"
 
-#include <sstream>
-
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
+#include "harness/base/split.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/history/anomalies.h"
@@ -33,8 +33,7 @@ Texts BothEnds(Texts lines) {
 
 Texts ProofInLines(const Anomaly& anomaly) {
   Texts lines;
-  std::istringstream proof(WhyItIsWrong(anomaly.explanation));
-  for (std::string line; std::getline(proof, line);) {
+  for (const std::string& line : SplitLines(WhyItIsWrong(anomaly.explanation))) {
     if (!line.empty()) lines.push_back(line);
   }
   // The sentence says how many other objects differ.
@@ -70,7 +69,7 @@ std::string FaultsInALine(const Anomaly& anomaly, const History& history) {
   }
   if (faults.size() > kMostNamed)
     names.push_back(CountOf(faults.size() - kMostNamed, "more fault"));
-  return "meanwhile: " + Join(names, "; ");
+  return Format("meanwhile: {}", Join(names, "; "));
 }
 
 /// "also: 3 more anomalies; audit: unknown", or "".
@@ -85,9 +84,9 @@ std::string WhatElse(const Judgement& judgement, const CheckResult& failed) {
     // A run that stops early has often tested little, which no longer matters.
     const bool matters = other.verdict == Verdict::kInvalid || other.verdict == Verdict::kUnknown;
     if (&other == &failed || !matters) continue;
-    parts.push_back("the check " + other.checker + " is " + VerdictName(other.verdict));
+    parts.push_back(Format("the check {} is {}", other.checker, VerdictName(other.verdict)));
   }
-  return parts.empty() ? "" : "also: " + Join(parts, "; ");
+  return parts.empty() ? "" : Format("also: {}", Join(parts, "; "));
 }
 
 /// A crash may hide its cause in the middle of a long log.
@@ -104,8 +103,8 @@ Texts DecidingSteps(const Anomaly& anomaly, const History& history) {
   Texts lines;
   for (const Json& step : ListAt(At(anomaly.detail, "story"), "steps")) {
     if (!step.contains("decides")) continue;
-    lines.push_back(clock.Text(static_cast<int64_t>(CountAt(step, "time"))) + "  " +
-                    WithoutBackticks(TextAt(step, "text")));
+    lines.push_back(Format("{}  {}", clock.Text(static_cast<int64_t>(CountAt(step, "time"))),
+                           WithoutBackticks(TextAt(step, "text"))));
   }
   return lines;
 }
@@ -116,15 +115,15 @@ std::string OtherFailures(const Judgement& judgement, const CheckResult& failed)
   Texts parts;
   for (const CheckResult& other : judgement.results) {
     if (&other == &failed || (other.judged_data && reads_back)) continue;
-    if (other.verdict == Verdict::kUnknown) parts.push_back(other.checker + " is unknown");
+    if (other.verdict == Verdict::kUnknown) parts.push_back(Format("{} is unknown", other.checker));
     if (other.verdict != Verdict::kInvalid) continue;
     const Anomaly first = other.anomalies.empty() ? Anomaly() : other.anomalies[0];
-    parts.push_back(first.name.empty() ? other.checker + " is invalid" : first.name);
+    parts.push_back(first.name.empty() ? Format("{} is invalid", other.checker) : first.name);
     // It often is the cause of the rest.
     if (IsCrash(first.name) && !first.log_line.empty())
-      parts.back() += " (" + Shorten(WithoutBlanksAround(first.log_line), 200) + ")";
+      parts.back() += Format(" ({})", Shorten(WithoutBlanksAround(first.log_line), 200));
   }
-  return parts.empty() ? "" : "Also: " + Join(parts, "; ");
+  return parts.empty() ? "" : Format("Also: {}", Join(parts, "; "));
 }
 
 }  // namespace
@@ -152,7 +151,7 @@ SummaryLines LinesOfFailedRun(const Judgement& judgement, const RunSummary& summ
   }
   if (by_operations && !told) add(FaultsInALine(anomaly, history));
   for (const Anomaly& other : std::span(failed.anomalies).subspan(1)) {
-    if (other.detail.contains("advice")) add("Also: " + WhatHappened(other.explanation));
+    if (other.detail.contains("advice")) add(Format("Also: {}", WhatHappened(other.explanation)));
   }
   add(OtherFailures(judgement, failed));
   return lines;
@@ -161,9 +160,9 @@ SummaryLines LinesOfFailedRun(const Judgement& judgement, const RunSummary& summ
 SummaryLines LinesOfFailure(const Judgement& judgement, const CheckResult& failed,
                             const History& history) {
   const Anomaly& anomaly = failed.anomalies[0];
-  SummaryLines lines = {{SummaryLine::kPlain, "  " + anomaly.name + ": " +
-                                                  WhatHappened(anomaly.explanation) +
-                                                  HeadlineOfStory(anomaly.detail)}};
+  SummaryLines lines = {
+      {SummaryLine::kPlain, Format("  {}: {}{}", anomaly.name, WhatHappened(anomaly.explanation),
+                                   HeadlineOfStory(anomaly.detail))}};
   const bool by_operations = IsProvenByOperations(failed);
   const Texts evidence =
       by_operations ? OperationsInLines(anomaly, history) : ProofInLines(anomaly);

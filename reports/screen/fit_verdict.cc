@@ -12,7 +12,9 @@
 #include <vector>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/screen_size.h"
+#include "harness/base/split.h"
 #include "harness/base/words.h"
 #include "harness/history/checks.h"
 #include "reports/screen/summary.h"
@@ -88,7 +90,7 @@ std::string FitVerdict(SummaryLines lines, const std::string& rest, size_t colum
   std::string fitted;
   for (const std::string& row : shown) fitted += row + "\n";
   if (shown != whole)
-    fitted += "  This is shortened to fit the screen; " + rest + " has the rest.\n";
+    fitted += Format("  This is shortened to fit the screen; {} has the rest.\n", rest);
   return fitted;
 }
 
@@ -104,16 +106,15 @@ SummaryLines FoldPassedChecks(SummaryLines lines) {
   // In this list, the check's name would read as the verdict of that name.
   const bool enough = std::erase_if(names, IsVacuityCheck) > 0;
   std::erase_if(lines, passed);
-  lines.push_back({SummaryLine::kPlain,
-                   "  passed checks: " + Join(names) + (enough ? "; the run tested enough" : "")});
+  lines.push_back({SummaryLine::kPlain, Format("  passed checks: {}{}", Join(names),
+                                               enough ? "; the run tested enough" : "")});
   return lines;
 }
 
 bool PrintsToScreen() { return SizeOfScreen(STDOUT_FILENO).ws_col >= kNarrowestScreen; }
 
 void PrintWrapped(const std::string& text) {
-  std::istringstream lines(text);
-  for (std::string line; std::getline(lines, line);) {
+  for (const std::string& line : SplitLines(text)) {
     const bool whole = line.empty() || line.contains("cleave ");
     std::cout << (whole ? line + "\n" : Wrapped(line, 2, SizeOfScreen(STDOUT_FILENO).ws_col));
   }

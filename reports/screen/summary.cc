@@ -3,9 +3,10 @@
 
 #include <algorithm>
 #include <set>
-#include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
+#include "harness/base/split.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/history/checks.h"
@@ -47,28 +48,28 @@ std::string LongestOrder(const Anomaly& anomaly, const History& history) {
     text += (text.empty() ? "" : ", ") + Shorten(history.Describe(index), 40);
   }
   const auto why = partial->at(0).at("stuck").at(0).at("why").get<std::string>();
-  return "longest order: " + text + "; " + (order.empty() ? "" : "then ") +
-         Shorten(why, kMostBytesOfOperation);
+  return Format("longest order: {}; {}{}", text, order.empty() ? "" : "then ",
+                Shorten(why, kMostBytesOfOperation));
 }
 
 /// The text may quote several lines of a log.
 void AddLines(SummaryLine::Role role, size_t indent, const std::string& text, SummaryLines* lines) {
-  std::istringstream in(text);
-  for (std::string line; std::getline(in, line);) {
+  for (const std::string& line : SplitLines(text)) {
     if (!line.empty()) lines->push_back({role, std::string(indent, ' ') + line});
   }
 }
 
 /// What happened, in which operations, and why that is wrong.
 void AddAnomalyLines(const Anomaly& anomaly, const History& history, SummaryLines* lines) {
-  AddLines(SummaryLine::kPlain, 4, anomaly.name + ": " + WhatHappened(anomaly.explanation), lines);
+  AddLines(SummaryLine::kPlain, 4,
+           Format("{}: {}", anomaly.name, WhatHappened(anomaly.explanation)), lines);
   std::string evidence;
   for (const uint32_t index : anomaly.operations) {
-    evidence += WhoAndWhen(history, index) +
-                Shorten(DescribeCited(history, index, anomaly.detail), kMostBytesOfOperation) +
-                "\n";
+    evidence +=
+        Format("{}{}\n", WhoAndWhen(history, index),
+               Shorten(DescribeCited(history, index, anomaly.detail), kMostBytesOfOperation));
   }
-  evidence += WhyItIsWrong(anomaly.explanation) + HeadlineOfStory(anomaly.detail) + "\n";
+  evidence += Format("{}{}\n", WhyItIsWrong(anomaly.explanation), HeadlineOfStory(anomaly.detail));
   for (const std::string& sentence : ResponsesIn(anomaly.detail)) evidence += sentence + "\n";
   evidence += TextAt(anomaly.detail, "sql") + LongestOrder(anomaly, history);
   AddLines(SummaryLine::kEvidence, 6, evidence, lines);
@@ -87,7 +88,7 @@ void AddLinesOfAnomalies(const CheckResult& result, const History& history, size
   }
   if (result.anomaly_count <= told) return;
   const std::string more = std::to_string(result.anomaly_count - told);
-  AddLines(SummaryLine::kPlain, 4, "and " + more + " more", lines);
+  AddLines(SummaryLine::kPlain, 4, Format("and {} more", more), lines);
 }
 
 /// A server that cannot start has crashed too, and its last words are needed only once.
@@ -100,8 +101,8 @@ void DropLogOfCrash(const Judgement& judgement, SummaryLines* recovery) {
     return line.substr(std::min(line.size(), line.find_first_not_of(' ')));
   };
   std::set<std::string> quoted;
-  std::istringstream crash(crashes->anomalies[0].explanation);
-  for (std::string line; std::getline(crash, line);) quoted.insert(unindented(line));
+  for (const std::string& line : SplitLines(crashes->anomalies[0].explanation))
+    quoted.insert(unindented(line));
 
   const auto is_quoted = [&](const SummaryLine& line) {
     return line.role == SummaryLine::kEvidence && quoted.contains(unindented(line.text));
@@ -138,7 +139,7 @@ void AddFailoverTable(const Json& rows, SummaryLines* lines) {
   }
   if (rows.size() <= kMostPrintedFailovers) return;
   const std::string more = std::to_string(rows.size() - kMostPrintedFailovers);
-  AddLines(SummaryLine::kMoreFailovers, 4, "and " + more + " more in the report", lines);
+  AddLines(SummaryLine::kMoreFailovers, 4, Format("and {} more in the report", more), lines);
 }
 
 void AddFailoverLines(const CheckResult& failovers, SummaryLines* lines) {
@@ -150,14 +151,14 @@ std::string FirstLineOfSummary(const Judgement& judgement) {
   std::string text = WordOfVerdict(judgement.verdict);
   const CheckResult* failed = WorstCheck(judgement.results);
   if (failed != nullptr && !HeadlineOf(*failed).empty()) {
-    return text + ": " + HeadlineOf(*failed);
+    return Format("{}: {}", text, HeadlineOf(*failed));
   }
   const bool by_design = judgement.summary && judgement.summary->IsByDesign();
   if (!judgement.promise.empty())
-    text += (by_design ? " (tested for: " : " (promised: ") + judgement.promise + ")";
+    text += Format(" {} {})", by_design ? "(tested for:" : "(promised:", judgement.promise);
   if (judgement.verdict != Verdict::kValid) return text;
   if (!judgement.promise.empty() && !judgement.proven.empty()) {
-    text += ", checked only that " + judgement.proven;
+    text += Format(", checked only that {}", judgement.proven);
   }
   for (const CheckResult& result : judgement.results) {
     if (!HeadlineOf(result).empty()) text += ", " + HeadlineOf(result);
@@ -168,13 +169,14 @@ std::string FirstLineOfSummary(const Judgement& judgement) {
 /// See checkers/transactions/outcome_lint.h.
 void AddDoubts(const CheckResult& result, size_t indent, SummaryLines* lines) {
   for (const std::string& doubt : DoubtsOfCheck(result.data)) {
-    AddLines(SummaryLine::kPlain, indent, "note: " + doubt, lines);
+    AddLines(SummaryLine::kPlain, indent, Format("note: {}", doubt), lines);
   }
 }
 
 void AddWarning(const CheckResult& result, size_t indent, SummaryLines* lines) {
   const std::string warning = WarningOfCheck(result.data);
-  if (!warning.empty()) AddLines(SummaryLine::kPlain, indent, "warning: " + warning, lines);
+  if (!warning.empty())
+    AddLines(SummaryLine::kPlain, indent, Format("warning: {}", warning), lines);
 }
 
 /// Only --failovers keeps the faults far enough apart for a table that is worth a screen's room.
@@ -192,9 +194,9 @@ SummaryLines LinesOfCheck(const CheckResult& result, const History& history, siz
   const char* const word = skipped    ? "skipped"
                            : measured ? "measured"
                                       : VerdictName(result.verdict);
-  std::string text = "  " + result.checker + ": " + word;
+  std::string text = Format("  {}: {}", result.checker, word);
   // An environment's error quotes logs below its first line. results.json has them.
-  if (!result.reason.empty()) text += " (" + WhatHappened(result.reason) + ")";
+  if (!result.reason.empty()) text += Format(" ({})", WhatHappened(result.reason));
   SummaryLines lines = {{SummaryLine::kPlain, text}};
   AddDoubts(result, 4, &lines);
   AddWarning(result, 4, &lines);
@@ -221,16 +223,16 @@ void AddAdviceOnStaleReads(const Judgement& judgement, const History& history,
   };
   if (std::ranges::none_of(judgement.results.front().anomalies, without_fault)) return;
   AddLines(SummaryLine::kPlain, 2,
-           std::string("note: A read was stale without any fault. ") + kBeyondStaleReads, lines);
+           Format("note: A read was stale without any fault. {}", kBeyondStaleReads), lines);
 }
 
 SummaryLines HeadOfSummary(const Judgement& judgement, const History& history) {
   SummaryLines lines = {{SummaryLine::kPlain, FirstLineOfSummary(judgement)}};
   for (const std::string& warning : judgement.HealthWarnings()) {
-    AddLines(SummaryLine::kPlain, 2, "warning: " + warning, &lines);
+    AddLines(SummaryLine::kPlain, 2, Format("warning: {}", warning), &lines);
   }
   for (const std::string& warning : history.warnings()) {
-    AddLines(SummaryLine::kPlain, 2, "note: " + warning, &lines);
+    AddLines(SummaryLine::kPlain, 2, Format("note: {}", warning), &lines);
   }
   return lines;
 }
@@ -243,10 +245,10 @@ SummaryLines LinesOfSummary(const Judgement& judgement, const History& history,
     if (CheckNamed(result.checker).Has(CheckInfo::kRecovery)) DropLogOfCrash(judgement, &own);
     const bool first = &result == &judgement.results.front();
     if (first && judgement.verdict == Verdict::kValid) own[0].role = SummaryLine::kPlain;
-    lines.insert(lines.end(), own.begin(), own.end());
+    lines.append_range(own);
   }
   if (judgement.verdict == Verdict::kValid && judgement.effort) {
-    AddLines(SummaryLine::kPlain, 2, "effort: " + judgement.effort->Words(), &lines);
+    AddLines(SummaryLine::kPlain, 2, Format("effort: {}", judgement.effort->Words()), &lines);
   }
   AddAdviceOnStaleReads(judgement, history, &lines);
   return lines;
@@ -262,7 +264,7 @@ void AddLinesOfChecks(const Judgement& judgement, const History& history, Summar
     }
     const bool figure = CheckNamed(result.checker).Has(CheckInfo::kAlwaysShown);
     if (figure || AskedForFailovers(result))
-      AddLines(SummaryLine::kPlain, 2, result.checker + ": " + result.reason, lines);
+      AddLines(SummaryLine::kPlain, 2, Format("{}: {}", result.checker, result.reason), lines);
     if (AskedForFailovers(result)) AddFailoverLines(result, lines);
     if (result.unchecked.empty()) AddLines(SummaryLine::kPlain, 2, HeadlineOf(result), lines);
     AddDoubts(result, 2, lines);
@@ -276,12 +278,12 @@ void AddWhatWasLeftOut(const Judgement& judgement, const RunSummary& summary, Su
   if (gaps.size() > kMostGaps + 1) {
     const size_t more = gaps.size() - kMostGaps;
     gaps.resize(kMostGaps);
-    gaps.push_back(Grouped(more) + " more in the report");
+    gaps.push_back(Format("{} more in the report", Grouped(more)));
   }
   if (judgement.verdict == Verdict::kValid && !gaps.empty())
-    AddLines(SummaryLine::kPlain, 2, "Not checked: " + Join(gaps, "; ") + ".", lines);
+    AddLines(SummaryLine::kPlain, 2, Format("Not checked: {}.", Join(gaps, "; ")), lines);
   if (!summary.untried.empty())
-    AddLines(SummaryLine::kPlain, 2, "Not tried: " + Join(summary.untried, "; ") + ".", lines);
+    AddLines(SummaryLine::kPlain, 2, Format("Not tried: {}.", Join(summary.untried, "; ")), lines);
 }
 
 /// A test of a directory goes on after a finding, so its failure must tell how far it came.
@@ -295,7 +297,8 @@ SummaryLines LinesOfWhatWasTested(const Judgement& judgement, const RunSummary& 
   SummaryLines lines;
   AddLines(SummaryLine::kPlain, 2, summary.caveat, &lines);
   if (judgement.verdict != Verdict::kInvalid) {
-    AddLines(SummaryLine::kPlain, 2, "Tested: " + summary.tested + ".\n" + summary.load, &lines);
+    AddLines(SummaryLine::kPlain, 2, Format("Tested: {}.\n{}", summary.tested, summary.load),
+             &lines);
   }
   return lines;
 }
@@ -304,7 +307,8 @@ SummaryLines LinesOfWhatWasTested(const Judgement& judgement, const RunSummary& 
 SummaryLines HeadOfRun(const Judgement& judgement, const RunSummary& summary,
                        const History& history) {
   SummaryLines lines = HeadOfSummary(judgement, history);
-  lines[0].text = WordOfVerdict(judgement.verdict) + ": " + WithShortKeys(summary.headline);
+  lines[0].text =
+      Format("{}: {}", WordOfVerdict(judgement.verdict), WithShortKeys(summary.headline));
   const SummaryLines tested = LinesOfWhatWasTested(judgement, summary);
   lines.insert(lines.begin() + 1, tested.begin(), tested.end());
   return lines;
@@ -338,16 +342,16 @@ SummaryLines LinesForScreen(const Judgement& judgement, const History& history) 
   AddAdviceOnStaleReads(judgement, history, &lines);
   const auto failovers = std::ranges::find_if(judgement.results, AskedForFailovers);
   if (failovers != judgement.results.end()) AddFailoverLines(*failovers, &lines);
-  if (run) AddLines(SummaryLine::kPlain, 2, "Tested: " + run->tested + ".", &lines);
+  if (run) AddLines(SummaryLine::kPlain, 2, Format("Tested: {}.", run->tested), &lines);
   if (run) AddCoverageOfFailure(judgement, &lines);
   return lines;
 }
 
 std::string WhoAndWhen(const History& history, uint32_t operation) {
   const Operation& op = history.operations()[operation];
-  return "event " + std::to_string(op.call) +
-         (op.ret == kNever ? "…" : "–" + std::to_string(op.ret)) + ": process " +
-         history.ProcessName(op.process) + OnNode(history, operation) + ": ";
+  return Format("event {}{}: process {}{}: ", op.call,
+                op.ret == kNever ? "…" : Format("–{}", op.ret), history.ProcessName(op.process),
+                OnNode(history, operation));
 }
 
 std::string WordOfVerdict(Verdict verdict) { return Uppercase(VerdictName(verdict)); }
@@ -356,7 +360,7 @@ SummaryLines LinesOfConclusion(const Judgement& judgement) {
   if (!judgement.summary) return {};
   const RunSummary& summary = *judgement.summary;
   SummaryLines lines;
-  AddLines(SummaryLine::kPlain, 2, "Summary: " + WithShortKeys(summary.headline), &lines);
+  AddLines(SummaryLine::kPlain, 2, Format("Summary: {}", WithShortKeys(summary.headline)), &lines);
   std::ranges::move(LinesOfWhatWasTested(judgement, summary), std::back_inserter(lines));
   AddCoverageOfFailure(judgement, &lines);
   AddWhatWasLeftOut(judgement, summary, &lines);

@@ -1,8 +1,7 @@
 // See wrapped.h.
 #include "reports/screen/wrapped.h"
 
-#include <sstream>
-
+#include "harness/base/split.h"
 #include "harness/base/text.h"
 
 namespace cleave {
@@ -23,8 +22,7 @@ size_t FittingBytes(const std::string& line, size_t width) {
 
 std::string Wrapped(const std::string& text, size_t hang, size_t width) {
   std::string wrapped;
-  std::istringstream lines(text);
-  for (std::string line; std::getline(lines, line);) {
+  for (std::string& line : SplitLines(text)) {
     const size_t gap = line.rfind("  ", kLastTableColumn);
     const size_t indent = (gap == std::string::npos ? 0 : gap + 2) + hang;
     for (size_t fits; (fits = FittingBytes(line, width)) < line.size();) {

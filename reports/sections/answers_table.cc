@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "reports/facts.h"
@@ -37,8 +38,8 @@ std::string WithDifferenceMarked(const std::string& text, const std::string& oth
                                  std::reverse_iterator(start.in2));
   const auto html = [](auto from, auto to) { return Escape(Join({from, to}, "")); };
   if (start.in1 == end.first.base()) return Escape(text);
-  return html(ours.begin(), start.in1) + "<mark>" + html(start.in1, end.first.base()) + "</mark>" +
-         html(end.first.base(), ours.end());
+  return Format("{}<mark>{}</mark>{}", html(ours.begin(), start.in1),
+                html(start.in1, end.first.base()), html(end.first.base(), ours.end()));
 }
 
 std::string AnswersTable(const History& history, const Json& detail) {
@@ -46,17 +47,17 @@ std::string AnswersTable(const History& history, const Json& detail) {
   const Clock clock(history);
   std::string html = "<table class=\"answers\"><thead><tr><th></th>";
   for (const AccusedEvent& answer : AnswersOfNodes(history, answers)) {
-    html += "<th>" + Escape(answer.node) + " at " + LinkToMoment(clock, answer.time) + "</th>";
+    html += Format("<th>{} at {}</th>", Escape(answer.node), LinkToMoment(clock, answer.time));
   }
   html += "</tr></thead><tbody>";
   for (const auto& fact : At(answers.front(), "said").items()) {
     const std::string& name = fact.key();
     const bool marks = blamed.empty() || std::count(blamed.begin(), blamed.end(), name) > 0;
-    html += "<tr><th>" + Escape(name) + "</th>";
+    html += Format("<tr><th>{}</th>", Escape(name));
     for (size_t i = 0; i < answers.size(); ++i) {
       const std::string text = ValueInAnswer(answers[i], name);
       const std::string other = answers.size() == 2 ? ValueInAnswer(answers[1 - i], name) : "";
-      html += "<td>" + (marks ? WithDifferenceMarked(text, other) : Escape(text)) + "</td>";
+      html += Format("<td>{}</td>", marks ? WithDifferenceMarked(text, other) : Escape(text));
     }
     html += "</tr>";
   }

@@ -1,6 +1,7 @@
 // See destroyed.h. The records come from a history, so none is trusted to have its usual shape.
 #include "reports/sections/destroyed.h"
 
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 #include "harness/base/words.h"
 #include "harness/record/data_folder.h"
@@ -23,20 +24,21 @@ std::string LostContents(const Json& loss, const Json& file) {
   Sentences ranges;
   for (const Json& range : ListAt(file, "ranges")) {
     if (!range.is_array() || range.size() != 2) continue;
-    ranges.push_back(DumpJson(range[0]) + " to " + DumpJson(range[1]));
+    ranges.push_back(Format("{} to {}", DumpJson(range[0]), DumpJson(range[1])));
   }
   if (file.contains("more-ranges"))
-    ranges.push_back(Grouped(CountAt(file, "more-ranges")) + " more");
-  std::string text = TextAt(file, "file") + ": " + CountOf(CountAt(file, "bytes"), "byte") +
-                     " lost at offsets " + Join(ranges);
+    ranges.push_back(Format("{} more", Grouped(CountAt(file, "more-ranges"))));
+  std::string text = Format("{}: {} lost at offsets {}", TextAt(file, "file"),
+                            CountOf(CountAt(file, "bytes"), "byte"), Join(ranges));
   if (const Json& written = ListAt(file, "written-ms-ago"); written.size() == 2) {
     const std::string first = MomentBefore(loss, written[0]), last = MomentBefore(loss, written[1]);
-    text += "; written " + (first == last ? "at " + last : "from " + first + " to " + last);
+    text += Format("; written {}",
+                   first == last ? Format("at {}", last) : Format("from {} to {}", first, last));
   }
   text += file.contains("sync-failed") ? ", and their sync had failed" : ", never synced";
   const uint64_t before = CountAt(file, "size-before"), after = CountAt(file, "size-after");
   if (before == after) return text;
-  return text + "; the size went from " + Grouped(before) + " to " + Grouped(after);
+  return Format("{}; the size went from {} to {}", text, Grouped(before), Grouped(after));
 }
 
 std::string UndoneName(const Json& loss, const Json& name) {
@@ -44,9 +46,9 @@ std::string UndoneName(const Json& loss, const Json& name) {
   const std::string change = undone == "create"   ? "creation"
                              : undone == "remove" ? "removal"
                                                   : undone;
-  return "the " + change + " of " + TextAt(name, "file") + (to.empty() ? "" : " to " + to) +
-         " at " + MomentBefore(loss, At(name, "ms-ago")) +
-         " was undone, because its directory was never synced";
+  return Format("the {} of {}{} at {} was undone, because its directory was never synced", change,
+                TextAt(name, "file"), to.empty() ? "" : Format(" to {}", to),
+                MomentBefore(loss, At(name, "ms-ago")));
 }
 
 void AddPowerLoss(const Json& evidence, Sentences* sentences) {
@@ -56,14 +58,16 @@ void AddPowerLoss(const Json& evidence, Sentences* sentences) {
     if (CountAt(sums, "files") + CountAt(sums, "names") == 0) unharmed.push_back(node);
     const Json& loss = At(At(evidence, "destroyed"), node);
     const Json &files = ListAt(loss, "files"), &names = ListAt(loss, "names");
-    for (const Json& file : files) sentences->push_back(node + " " + LostContents(loss, file));
-    for (const Json& name : names) sentences->push_back(node + ": " + UndoneName(loss, name));
+    for (const Json& file : files)
+      sentences->push_back(Format("{} {}", node, LostContents(loss, file)));
+    for (const Json& name : names)
+      sentences->push_back(Format("{}: {}", node, UndoneName(loss, name)));
     if (CountAt(sums, "files") == files.size() && CountAt(sums, "names") == names.size()) continue;
-    sentences->push_back(node + " lost in all " + CountOf(CountAt(sums, "bytes"), "byte") + " in " +
-                         CountOf(CountAt(sums, "files"), "file") + ", and " +
-                         CountOf(CountAt(sums, "names"), "change") + " of names");
+    sentences->push_back(Format(
+        "{} lost in all {} in {}, and {} of names", node, CountOf(CountAt(sums, "bytes"), "byte"),
+        CountOf(CountAt(sums, "files"), "file"), CountOf(CountAt(sums, "names"), "change")));
   }
-  if (!unharmed.empty()) sentences->push_back("it destroyed nothing on " + Join(unharmed));
+  if (!unharmed.empty()) sentences->push_back(Format("it destroyed nothing on {}", Join(unharmed)));
 }
 
 void AddDiskCalls(const Json& evidence, Sentences* sentences) {
@@ -77,12 +81,11 @@ void AddDiskCalls(const Json& evidence, Sentences* sentences) {
       for (const Json& offset : ListAt(call, "offsets")) offsets.push_back(DumpJson(offset));
       const uint64_t count = CountAt(call, "count");
       if (!offsets.empty() && offsets.size() < count) offsets.emplace_back("…");
-      sentences->push_back(
-          node + " " + TextAt(call, "file") + ": " + CountOf(count, "call") + " of " +
-          TextAt(call, "call") + fate +
-          (offsets.empty() ? "" : (count > 1 ? " at offsets " : " at offset ") + Join(offsets)) +
-          (count > 1 ? ", the first " : ", ") + Grouped(CountAt(call, "first-ms")) +
-          " ms into the fault");
+      sentences->push_back(Format(
+          "{} {}: {} of {}{}{}{} {} ms into the fault", node, TextAt(call, "file"),
+          CountOf(count, "call"), TextAt(call, "call"), fate,
+          offsets.empty() ? "" : (count > 1 ? " at offsets " : " at offset ") + Join(offsets),
+          count > 1 ? ", the first" : ",", Grouped(CountAt(call, "first-ms"))));
     }
   }
 }
@@ -91,15 +94,15 @@ void AddDamage(const Json& injected, Sentences* sentences) {
   const std::string kind = TextAt(injected, "kind");
   for (const auto& [node, file] : At(At(injected, "evidence"), "damaged").items()) {
     if (!At(file, "differs-at").is_number()) continue;
-    const std::string at = "offset " + DumpJson(At(file, "differs-at"));
-    sentences->push_back(
-        node + " " + TextAt(injected, "file") + ": " +
-        (kind == "flip"       ? "bit " + DumpJson(At(injected, "bit")) + " was flipped at " + at
-         : kind == "truncate" ? "the file was cut off at " + at
-         : kind == "misplace"
-             ? "up to " + CountOf(CountAt(injected, "bytes"), "byte") +
-                   " were overwritten with another part of the file, from " + at + " on"
-             : "an older copy came back, which differs from " + at + " on"));
+    const std::string at = Format("offset {}", DumpJson(At(file, "differs-at")));
+    sentences->push_back(Format(
+        "{} {}: {}", node, TextAt(injected, "file"),
+        kind == "flip"       ? Format("bit {} was flipped at {}", DumpJson(At(injected, "bit")), at)
+        : kind == "truncate" ? Format("the file was cut off at {}", at)
+        : kind == "misplace"
+            ? Format("up to {} were overwritten with another part of the file, from {} on",
+                     CountOf(CountAt(injected, "bytes"), "byte"), at)
+            : Format("an older copy came back, which differs from {} on", at)));
   }
 }
 
@@ -107,12 +110,13 @@ void AddLinks(const Json& evidence, Sentences* sentences) {
   uint64_t dropped = 0;
   for (const Json& packets : At(evidence, "traffic")) dropped += CountAt(packets, "dropped");
   if (!At(evidence, "traffic").empty())
-    sentences->push_back("it dropped " + CountOf(dropped, "packet"));
+    sentences->push_back(Format("it dropped {}", CountOf(dropped, "packet")));
   for (const bool dropping : {true, false}) {
     for (const auto& [link, packets] : At(evidence, "traffic").items()) {
       if ((CountAt(packets, "dropped") > 0) != dropping) continue;
-      sentences->push_back(link + ": " + CountOf(CountAt(packets, "passed"), "packet") +
-                           " passed, " + Grouped(CountAt(packets, "dropped")) + " dropped");
+      sentences->push_back(Format("{}: {} passed, {} dropped", link,
+                                  CountOf(CountAt(packets, "passed"), "packet"),
+                                  Grouped(CountAt(packets, "dropped"))));
     }
   }
 }
@@ -130,15 +134,16 @@ std::vector<std::string> WhatFaultDestroyed(const FaultSpan& fault) {
   if (!last.contains("longest-absence")) {
     AddLinks(last, &sentences);
   } else {
-    sentences.push_back("It finished " + CountOf(CountAt(last, "rounds"), "round") +
-                        ", and made " +
-                        CountOf(CountAt(last, "kills") + CountAt(last, "power-losses"), "restart") +
-                        ", " + Grouped(CountAt(last, "power-losses")) + " after a power loss.");
+    sentences.push_back(
+        Format("It finished {}, and made {}, {} after a power loss.",
+               CountOf(CountAt(last, "rounds"), "round"),
+               CountOf(CountAt(last, "kills") + CountAt(last, "power-losses"), "restart"),
+               Grouped(CountAt(last, "power-losses"))));
   }
   if (last.contains("cuts-of-loudest")) {
-    sentences.push_back("It ran " + CountOf(CountAt(last, "rounds"), "round") +
-                        ", and cut the loudest node off in " +
-                        Grouped(CountAt(last, "cuts-of-loudest")) + " of them.");
+    sentences.push_back(Format("It ran {}, and cut the loudest node off in {} of them.",
+                               CountOf(CountAt(last, "rounds"), "round"),
+                               Grouped(CountAt(last, "cuts-of-loudest"))));
   }
   return sentences;
 }

@@ -1,6 +1,7 @@
 // The section "Failovers": how long each one took, and what it lost.
 #include "reports/sections/failovers.h"
 
+#include "harness/base/format.h"
 #include "reports/run_figures.h"
 #include "reports/sections.h"
 #include "reports/selection.h"
@@ -21,15 +22,15 @@ Row FailoverCells(const Json& stored) {
     return At(row, key).is_number() ? ShortTime(At(row, key).get<double>()) : "–";
   };
   const std::string from = TextAt(row, "from"), to = TextAt(row, "to");
-  std::string leader = !to.empty() ? from + " → " + to : from.empty() ? "–" : from;
-  if (row.contains("group")) leader = TextAt(row, "group") + ": " + leader;
+  std::string leader = !to.empty() ? Format("{} → {}", from, to) : from.empty() ? "–" : from;
+  if (row.contains("group")) leader = Format("{}: {}", TextAt(row, "group"), leader);
   std::string lost = At(row, "lost").is_number() ? Grouped(CountAt(row, "lost")) : "–";
-  if (CountAt(row, "lost") > 1) lost += " in " + time("lost-ms");
+  if (CountAt(row, "lost") > 1) lost += Format(" in {}", time("lost-ms"));
   const Json& both = At(row, "two-leaders-ms");
   const bool unfinished = At(row, "unfinished") == true && At(row, "writes-down-ms").is_number();
   std::string down = (unfinished ? "> " : "") + time("writes-down-ms");
   if (At(row, "before-healing-ms").is_number())
-    down = time("before-healing-ms") + "; healed: " + down;
+    down = Format("{}; healed: {}", time("before-healing-ms"), down);
   return {TextAt(row, "cause"),
           leader,
           down,
@@ -60,16 +61,17 @@ std::string RenderFailovers(const ReportInput& input) {
   if (rows.empty()) return "";
   const std::string timers = ChangedTimersNote(FailoverData(input.results));
   const std::string html =
-      timers.empty() ? "" : "<p>These figures were " + Escape(timers) + ".</p>";
-  return html + RowsNote(all.size(), "the first ones. results.json has the others") +
-         Table({"Cause", "Leader", "Writes down", "Reads down", "Acknowledged writes lost",
-                "Two leaders took writes", "Old leader back after"},
-               rows, "What each failover cost") +
-         "<p class=\"quiet\">Writes down: the longest time without an acknowledged write, from the "
-         "start of the injection. Healed: a longer outage came after the end of the fault. Reads "
-         "down: no operation succeeded at all. Back after: from the end of the fault. A single "
-         "node under Leader: no successor was seen. A dash: unknown, or the faults were too close "
-         "together to tell their effects apart.</p>";
+      timers.empty() ? "" : Format("<p>These figures were {}.</p>", Escape(timers));
+  return Format(
+      "{}{}{}<p class=\"quiet\">Writes down: the longest time without an acknowledged write, from "
+      "the start of the injection. Healed: a longer outage came after the end of the fault. Reads "
+      "down: no operation succeeded at all. Back after: from the end of the fault. A single node "
+      "under Leader: no successor was seen. A dash: unknown, or the faults were too close together "
+      "to tell their effects apart.</p>",
+      html, RowsNote(all.size(), "the first ones. results.json has the others"),
+      Table({"Cause", "Leader", "Writes down", "Reads down", "Acknowledged writes lost",
+             "Two leaders took writes", "Old leader back after"},
+            rows, "What each failover cost"));
 }
 
 }  // namespace cleave

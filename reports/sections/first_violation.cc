@@ -1,5 +1,6 @@
 // The section "The violation", which fills the first screen of a failed run: the picture of one
 // anomaly, the faults before it unless its story has them, and the commands that come next.
+#include "harness/base/format.h"
 #include "harness/history/faults/storm_steps.h"
 #include "harness/record/anomaly_context.h"
 #include "reports/facts.h"
@@ -17,13 +18,13 @@ namespace {
 std::string WhoLedThen(const std::vector<LeaderNamed>& leaders, int64_t time) {
   const auto next = std::ranges::upper_bound(leaders, time, {}, &LeaderNamed::time);
   if (next == leaders.begin() || (next - 1)->node.empty()) return "";
-  return "; the last known leader before it was " + (next - 1)->node;
+  return Format("; the last known leader before it was {}", (next - 1)->node);
 }
 
 std::string StateOfFault(const FaultSpan& fault, const Clock& clock, int64_t moment) {
   const bool over = fault.healed && clock.At(fault.healed) <= moment;
   const bool ending = fault.stopped && clock.At(fault.stopped) <= moment;
-  return over     ? "until " + clock.Text(clock.At(fault.healed))
+  return over     ? Format("until {}", clock.Text(clock.At(fault.healed)))
          : ending ? "being healed at the violation"
                   : "still active at the violation";
 }
@@ -70,16 +71,16 @@ std::vector<StoryContext> ContextOfStory(const ReportInput& input, const FirstVi
 std::string FaultBeforeRow(const FaultSpan& fault, const Clock& clock, const FirstViolation& first,
                            const std::vector<LeaderNamed>& leaders, size_t most_losses) {
   const std::string end = StateOfFault(fault, clock, first.moment);
-  std::string html = "<li>" + LinkToMoment(clock, clock.At(fault.asked)) +
-                     "<div><span class=\"chip " + Kind(fault.fault) + "\">" +
-                     WithCode(Shorten(Describe(fault), 200)) + "</span> " +
-                     Span("quiet", end + WhoLedThen(leaders, clock.At(fault.asked)));
+  std::string html = Format("<li>{}<div><span class=\"chip {}\">{}</span> {}",
+                            LinkToMoment(clock, clock.At(fault.asked)), Kind(fault.fault),
+                            WithCode(Shorten(Describe(fault), 200)),
+                            Span("quiet", end + WhoLedThen(leaders, clock.At(fault.asked))));
   const std::vector<std::string> losses = DamageOfFault(fault, first.anomaly);
   for (size_t i = 0; i < losses.size() && i < most_losses; ++i) {
     html += "<p>" + WithCode(Shorten(losses[i], 300));
     if (i + 1 == most_losses && losses.size() > most_losses) {
-      html +=
-          " <a href=\"#faults\">and " + CountOf(losses.size() - most_losses, "more line") + "</a>";
+      html += Format(" <a href=\"#faults\">and {}</a>",
+                     CountOf(losses.size() - most_losses, "more line"));
     }
     html += "</p>";
   }
@@ -96,17 +97,17 @@ std::string FaultsBefore(const ReportInput& input, const FirstViolation& first) 
                            later == 0 ? 3 : static_cast<size_t>(later < 3));
   }
   for (const TimedLine& step : StallsOrRounds(input, first)) {
-    html += "<li>" + LinkToMoment(clock, step.time) + "<span class=\"quiet\">" +
-            WithCode(step.text) + "</span></li>";
+    html += Format("<li>{}<span class=\"quiet\">{}</span></li>", LinkToMoment(clock, step.time),
+                   WithCode(step.text));
   }
-  html += "<li>" + LinkToMoment(clock, first.moment) + "<b>" + WithCode(first.what) + ".</b></li>";
-  const std::string title = first.faults.empty() ? "No fault came before it"
-                            : first.other_faults == 0
-                                ? "The faults before it"
-                                : "The nearest " + Grouped(first.faults.size()) + " of the " +
-                                      Grouped(first.faults.size() + first.other_faults) +
-                                      " faults before it";
-  return "<h4>" + title + "</h4><ul class=\"before\">" + html + "</ul>";
+  html += Format("<li>{}<b>{}.</b></li>", LinkToMoment(clock, first.moment), WithCode(first.what));
+  const std::string title =
+      first.faults.empty() ? "No fault came before it"
+      : first.other_faults == 0
+          ? "The faults before it"
+          : Format("The nearest {} of the {} faults before it", Grouped(first.faults.size()),
+                   Grouped(first.faults.size() + first.other_faults));
+  return Format("<h4>{}</h4><ul class=\"before\">{}</ul>", title, html);
 }
 
 std::string NextCommandRows(const ReportInput& input) {
@@ -114,9 +115,9 @@ std::string NextCommandRows(const ReportInput& input) {
   std::string html;
   const std::filesystem::path run = ShortPath(input.run_directory);
   for (const auto& [purpose, command] : NextCommands(words.empty() ? "cleave" : words[0], run)) {
-    html += "<li>" + Span("quiet", purpose) + "<code>" + Escape(command) + "</code></li>";
+    html += Format("<li>{}<code>{}</code></li>", Span("quiet", purpose), Escape(command));
   }
-  return "<h4>Next</h4><ul class=\"next\">" + html + "</ul>";
+  return Format("<h4>Next</h4><ul class=\"next\">{}</ul>", html);
 }
 
 }  // namespace
@@ -134,7 +135,7 @@ std::string RenderFirstViolation(const ReportInput& input) {
   const std::string particulars =
       ParticularsOfAnomaly(input.history, first->checker, first->anomaly, "");
   if (particulars.empty()) return html;
-  return html + "<details><summary>The whole evidence</summary>" + particulars + "</details>";
+  return Format("{}<details><summary>The whole evidence</summary>{}</details>", html, particulars);
 }
 
 }  // namespace cleave

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 #include "harness/base/words.h"
 #include "reports/html.h"
@@ -21,11 +22,12 @@ std::string RenderResponses(const ReportInput& input) {
   for (const ResponseKind& kind : kinds) {
     const bool first = std::exchange(field, kind.field) != kind.field;
     std::string understood = Escape(kind.understood.words);
-    if (kind.understood.grade == Understanding::kMisfit) understood = "<b>" + understood + "</b>";
+    if (kind.understood.grade == Understanding::kMisfit)
+      understood = Format("<b>{}</b>", understood);
     if (!kind.understood.mend.empty()) understood += "<br>" + Span("quiet", kind.understood.mend);
-    rows.push_back({first ? Escape(field) + "<br>" + Span("quiet", kind.request) : "",
+    rows.push_back({first ? Format("{}<br>{}", Escape(field), Span("quiet", kind.request)) : "",
                     Grouped(kind.count), Escape(Join({kind.nodes.begin(), kind.nodes.end()})),
-                    "<code>" + Escape(kind.Quote()) + "</code>", understood});
+                    Format("<code>{}</code>", Escape(kind.Quote())), understood});
   }
   return Table({"Request", "Count", "Nodes", "Example", "Understood as"}, rows,
                "Kinds of response");

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/base/words.h"
+#include "harness/base/format.h"
 #include "harness/history/verdict_words.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -17,7 +17,7 @@ int64_t TimeOfStep(const Json& step) { return static_cast<int64_t>(CountAt(step,
 
 void InsertContext(const StoryContext& one, Json* steps) {
   const auto later = [&one](const Json& step) { return TimeOfStep(step) > one.time; };
-  const std::string text = one.text + (one.state.empty() ? "" : " (" + one.state + ")");
+  const std::string text = one.text + (one.state.empty() ? "" : Format(" ({})", one.state));
   steps->insert(std::find_if(steps->begin(), steps->end(), later), Json{{"time", one.time},
                                                                         {"nodes", one.nodes},
                                                                         {"kind", "fault"},
@@ -40,7 +40,7 @@ std::string LegendOfSteps(const Json& steps) {
     html += "<span class=\"of-" + kind + R"("><span class="here"></span> )" + meaning.second +
             "</span>";
   }
-  return "<caption>" + html + "</caption>";
+  return Format("<caption>{}</caption>", html);
 }
 
 std::string TableOfSteps(const History& history, const Json& steps, const std::string& title) {
@@ -51,20 +51,20 @@ std::string TableOfSteps(const History& history, const Json& steps, const std::s
   const Clock clock(history);
   std::string html = R"(<table class="story">)" + (lanes.empty() ? "" : LegendOfSteps(steps)) +
                      "<tr><th>Time</th>";
-  for (const std::string& node : lanes) html += "<th>" + Escape(node) + "</th>";
-  html += "<th>" + title + "</th></tr>";
+  for (const std::string& node : lanes) html += Format("<th>{}</th>", Escape(node));
+  html += Format("<th>{}</th></tr>", title);
   for (const Json& step : steps) {
     const Json& nodes = ListAt(step, "nodes");
     const int64_t time = clock.At({0, TimeOfStep(step)});
-    html += "<tr class=\"of-" + Escape(TextAt(step, "kind")) + "\"><td>" +
-            LinkToMoment(clock, time) + "</td>";
+    html += Format("<tr class=\"of-{}\"><td>{}</td>", Escape(TextAt(step, "kind")),
+                   LinkToMoment(clock, time));
     for (const std::string& node : lanes) {
       const bool here = std::find(nodes.begin(), nodes.end(), Json(node)) != nodes.end();
       html += here ? R"(<td class="track here"></td>)" : R"(<td class="track"></td>)";
     }
     const std::string damage = TextAt(step, "damage");
-    html += "<td>" + WithCode(TextAt(step, "text")) +
-            (damage.empty() ? "" : "<br>" + WithCode(damage)) + "</td></tr>";
+    html += Format("<td>{}{}</td></tr>", WithCode(TextAt(step, "text")),
+                   damage.empty() ? "" : "<br>" + WithCode(damage));
   }
   return html + "</table>";
 }
@@ -97,7 +97,8 @@ std::string StoryOfWrite(const History& history, const Json& detail,
     }
   }
   if (!elsewhere.empty()) {
-    const std::string text = "… " + CountOf(elsewhere.size(), "earlier fault") + " on other nodes";
+    const std::string text =
+        Format("… {} on other nodes", CountOf(elsewhere.size(), "earlier fault"));
     InsertContext({elsewhere[0], {}, text}, &steps);
   }
   const std::string fate = TextAt(At(detail, "story"), "headline", "What happened to the write");
@@ -112,9 +113,9 @@ std::string StoryOfOperations(const History& history, const std::vector<uint32_t
     const auto [call, ret] = history.times()[i];
     const std::string& node = history.node_names()[history.nodes()[i]];
     const bool answered = history.operations()[i].outcome != Outcome::kInfo;
-    const std::string text =
-        node + " got `" + Shorten(DescribeBriefly(history, i, detail), 120) + "`, and " +
-        (answered ? "answered after " + Duration(ret - call) : "its outcome is unknown") + ".";
+    const std::string text = Format(
+        "{} got `{}`, and {}.", node, Shorten(DescribeBriefly(history, i, detail), 120),
+        answered ? Format("answered after {}", Duration(ret - call)) : "its outcome is unknown");
     steps.push_back({{"time", call},
                      {"nodes", Json::array({node})},
                      {"kind", std::ranges::contains(blamed, i) ? "loss" : "client"},

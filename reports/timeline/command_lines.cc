@@ -5,6 +5,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/record/recorded_assertion.h"
 #include "harness/record/recorded_command.h"
 #include "reports/facts.h"
@@ -46,8 +47,8 @@ std::vector<TimedLine> LinesOfCommands(const ReportInput& input) {
   for (const RecordedAssertion& one : AssertionsOf(input.history)) {
     if (one.news != RecordedAssertion::kFailed) continue;
     std::string text = one.Failure();
-    if (!one.file.empty()) text += ", at " + one.Place();
-    if (!one.excuse.empty()) text += ", which the fault " + one.excuse + " excuses";
+    if (!one.file.empty()) text += Format(", at {}", one.Place());
+    if (!one.excuse.empty()) text += Format(", which the fault {} excuses", one.excuse);
     if (!one.details.empty()) text += ": " + one.details;
     lines.push_back({clock.At(one.at), one.excuse.empty() ? LineKind::kError : LineKind::kWarning,
                      one.node + one.command, text});
@@ -80,10 +81,10 @@ std::string StripOfCommands(const History& history) {
     if (one.news != RecordedAssertion::kFailed || !one.excuse.empty()) continue;
     failures.push_back({{"time", clock.At(one.at)}, {"text", Shorten(one.Name(), 80)}});
   }
-  return "<canvas id=\"commands-canvas\" class=\"chart\" role=\"img\" aria-label=\"The starts of "
-         "your commands, which the logs below list too\" data-bars=\"" +
-         Escape(DumpJson(bars)) + "\" data-failures=\"" + Escape(DumpJson(failures)) +
-         "\"></canvas>";
+  return Format(
+      "<canvas id=\"commands-canvas\" class=\"chart\" role=\"img\" aria-label=\"The starts of your "
+      "commands, which the logs below list too\" data-bars=\"{}\" data-failures=\"{}\"></canvas>",
+      Escape(DumpJson(bars)), Escape(DumpJson(failures)));
 }
 
 }  // namespace cleave

@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/checks.h"
 #include "harness/history/faster_time.h"
@@ -33,8 +34,9 @@ void AddFaultLines(const FaultSpan& fault, const Clock& clock, std::vector<Timed
   const bool at_once = EndsServers(fault) || !fault.healed;
   const int64_t end = fault.healed ? clock.At(fault.stopped) : begin;
   if (fault.healed) {
-    std::string what = fault.fault + (fault.nodes.empty() ? "" : " of " + Join(fault.nodes));
-    if (!fault.action) what += ", done at " + clock.Text(clock.At(fault.healed));
+    std::string what =
+        fault.fault + (fault.nodes.empty() ? "" : Format(" of {}", Join(fault.nodes)));
+    if (!fault.action) what += Format(", done at {}", clock.Text(clock.At(fault.healed)));
     lines->push_back({std::max(begin, end), LineKind::kHeal, node,
                       (fault.action ? "end of " : "healing the ") + what});
   }
@@ -53,26 +55,28 @@ void AddLinesOfGroups(const History& history, std::vector<TimedLine>* lines) {
     const ReplicaGroup before = std::exchange(known[group.name], group);
     if (group.members != before.members) {
       const std::vector<std::string> members(group.members.begin(), group.members.end());
-      lines->push_back({change.time, LineKind::kLeader, "",
-                        group.name + (members.empty() ? " is gone" : " has " + Join(members))});
+      lines->push_back(
+          {change.time, LineKind::kLeader, "",
+           group.name + (members.empty() ? " is gone" : Format(" has {}", Join(members)))});
     }
     if (group.leader == before.leader && group.guessed == before.guessed) continue;
     lines->push_back({change.time, LineKind::kLeader, group.leader,
-                      group.leader.empty() ? "no leader of " + group.name + " is known"
-                      : group.guessed      ? "seems to lead " + group.name + " (a guess)"
-                                           : "the store names it as leader of " + group.name});
+                      group.leader.empty() ? Format("no leader of {} is known", group.name)
+                      : group.guessed ? Format("seems to lead {} (a guess)", group.name)
+                                      : Format("the store names it as leader of {}", group.name)});
   }
   for (const RecordedMove& move : RecordedMoves(history)) {
-    const std::string what = move.key.empty() ? "A shard" : "The shard of key " + move.key;
+    const std::string what = move.key.empty() ? "A shard" : Format("The shard of key {}", move.key);
     lines->push_back({move.end, LineKind::kFault, move.node, move.Words(what)});
   }
 }
 
 std::string ExitWords(const Json& exit) {
-  if (exit.contains("failure")) return "the server logged " + TextAt(exit, "failure");
+  if (exit.contains("failure")) return Format("the server logged {}", TextAt(exit, "failure"));
   const Json& signal = At(exit, "signal");
-  return signal.is_number_integer() ? "the server died of " + NameOfSignal(signal.get<int>())
-                                    : "the server exited with " + DumpJson(At(exit, "code"));
+  return signal.is_number_integer()
+             ? Format("the server died of {}", NameOfSignal(signal.get<int>()))
+             : Format("the server exited with {}", DumpJson(At(exit, "code")));
 }
 
 }  // namespace
@@ -86,7 +90,7 @@ std::vector<TimedLine> EventsOfRun(const ReportInput& input,
     if (!NeverStruck(fault)) AddFaultLines(fault, clock, &lines);
   }
   for (const auto& [phase, begin] : history.course().phases.all) {
-    lines.push_back({clock.At(begin), LineKind::kPhase, "", "phase " + phase});
+    lines.push_back({clock.At(begin), LineKind::kPhase, "", Format("phase {}", phase)});
   }
   const FasterTime faster(history);
   for (const FasterSpan& span : faster.spans()) {
@@ -98,7 +102,7 @@ std::vector<TimedLine> EventsOfRun(const ReportInput& input,
   for (const RunMark& event : history.course().Marks({"term"})) {
     if (At(event.value, "leads") != true) continue;
     lines.push_back({clock.At(event), LineKind::kLeader, TextAt(event.value, "node"),
-                     "leads in term " + DumpJson(At(event.value, "term"))});
+                     Format("leads in term {}", DumpJson(At(event.value, "term")))});
   }
   for (const RecordedExit& event : history.course().exits) {
     const int64_t time = clock.At(event);
@@ -107,7 +111,7 @@ std::vector<TimedLine> EventsOfRun(const ReportInput& input,
     lines.push_back({time, LineKind::kError, node, ExitWords(value)});
     for (const Json& frame : ListAt(value, "backtrace")) {
       if (!frame.is_string()) continue;
-      lines.push_back({time, LineKind::kError, node, "  in " + frame.get<std::string>()});
+      lines.push_back({time, LineKind::kError, node, Format("  in {}", frame.get<std::string>())});
     }
   }
   const std::vector<LeaderNamed> leaders = LeadersNamed(history);
@@ -136,8 +140,8 @@ std::vector<TimedLine> EventsOfRun(const ReportInput& input,
     const char* note = hint ? "touched the object: " : "";
     lines.push_back({event.time, LineKind::kAccused, event.node, note + event.text});
   }
-  lines.push_back(
-      {first->moment, LineKind::kAccused, "", "the violation: " + WithoutBackticks(first->what)});
+  lines.push_back({first->moment, LineKind::kAccused, "",
+                   Format("the violation: {}", WithoutBackticks(first->what))});
   return lines;
 }
 
@@ -151,12 +155,12 @@ std::vector<TimedLine> RoundsBefore(const ReportInput& input, int64_t moment, si
     const int64_t time = clock.At({0, static_cast<int64_t>(CountAt(round, "time"))});
     if (time > moment) break;
     if (!round.is_object()) continue;
-    const std::string of_links = TextAt(round, "links") + ", after " +
-                                 CountOf(CountAt(round, "after-messages"), "message") + "; " +
-                                 TextAt(round, "loudest") + " was the loudest";
-    rounds.push_back({time, LineKind::kFault, "",
-                      "round " + std::to_string(CountAt(round, "round")) + ": " +
-                          TextAt(round, "story", of_links)});
+    const std::string of_links =
+        Format("{}, after {}; {} was the loudest", TextAt(round, "links"),
+               CountOf(CountAt(round, "after-messages"), "message"), TextAt(round, "loudest"));
+    rounds.push_back(
+        {time, LineKind::kFault, "",
+         Format("round {}: {}", CountAt(round, "round"), TextAt(round, "story", of_links))});
     if (rounds.size() > most) rounds.pop_front();
   }
   return {rounds.begin(), rounds.end()};

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/faults/line_kind.h"
 #include "reports/html.h"
@@ -42,7 +43,7 @@ void MarkStalledLines(const std::vector<LogStall>& stalls, std::vector<TimedLine
       line = &unwritten.back();
     }
     line->kind = LineKind::kFault;
-    line->text.insert(0, "stalled for " + Duration(stall.length) + " at: ");
+    line->text.insert(0, Format("stalled for {} at: ", Duration(stall.length)));
   }
   std::ranges::move(unwritten, std::back_inserter(*lines));
   std::ranges::stable_sort(*lines, {}, &TimedLine::time);
@@ -54,7 +55,7 @@ std::vector<TimedLine> StallsBefore(const History& history, int64_t moment, size
     if (stall.began > moment) break;
     lines.push_back(
         {stall.began, LineKind::kFault, stall.node,
-         stall.node + " stalled for " + Duration(stall.length) + " at `" + stall.kind + "`"});
+         Format("{} stalled for {} at `{}`", stall.node, Duration(stall.length), stall.kind)});
     if (lines.size() > most) lines.erase(lines.begin());
   }
   return lines;

@@ -7,6 +7,7 @@
 #include <fstream>
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/history/faster_time.h"
 #include "harness/history/run_course.h"
 #include "harness/record/log_times.h"
@@ -229,11 +230,11 @@ std::string TimelineText(const TimedLines& timed) {
   if (timed.cut) text += "# The logs are long, so lines far from the first anomaly are left out.\n";
   for (const TimedLine& line : timed.lines) {
     const bool plain = line.file.empty() || line.node.starts_with("--");
-    const std::string source = plain ? line.node : line.node + "/" + line.file;
+    const std::string source = plain ? line.node : Format("{}/{}", line.node, line.file);
     char head[128];
     std::snprintf(head, sizeof head, "%10.4f %-7s %-14.80s ", static_cast<double>(line.time) / 1e9,
                   kKinds[static_cast<size_t>(line.kind)], source.c_str());
-    text += Printable(head) + line.text + "\n";
+    text += Format("{}{}\n", Printable(head), line.text);
   }
   return text;
 }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/visible_text.h"
 #include "harness/base/words.h"
 #include "harness/history/checks.h"
@@ -79,7 +80,7 @@ void DateByLastWrite(const History& history, const std::vector<uint32_t>& writes
     return !NeverStruck(fault) && !IsOfAudit(fault) && clock.At(fault.asked) > first->moment;
   };
   const size_t faults = std::ranges::count_if(FaultsAsStruck(history), later);
-  first->what += faults == 0 ? ". The" : ". After " + CountOf(faults, "later fault") + ", the";
+  first->what += faults == 0 ? ". The" : Format(". After {}, the", CountOf(faults, "later fault"));
   first->what += " final audit found the difference";
 }
 
@@ -143,10 +144,12 @@ std::vector<AccusedEvent> AnswersOfNodes(const History& history, const Json& ans
     if (!At(answer, "said").is_object()) continue;
     std::vector<std::string> facts;
     for (const auto& [name, value] : At(answer, "said").items()) {
-      facts.push_back(name + " " + Shorten(TextAt(At(answer, "said"), name, DumpJson(value)), 100));
+      facts.push_back(
+          Format("{} {}", name, Shorten(TextAt(At(answer, "said"), name, DumpJson(value)), 100)));
     }
     const int64_t time = clock.At({0, static_cast<int64_t>(CountAt(answer, "time"))});
-    events.push_back({time, time, TextAt(answer, "node"), "reported " + VisibleText(Join(facts))});
+    events.push_back(
+        {time, time, TextAt(answer, "node"), Format("reported {}", VisibleText(Join(facts)))});
   }
   return events;
 }
@@ -159,10 +162,10 @@ std::vector<AccusedEvent> AccusedEvents(const History& history, const Anomaly& a
   for (const uint32_t i : anomaly.operations) {
     const Operation& op = history.operations()[i];
     const int64_t call = clock.Call(i), end = std::max(call, clock.Return(i));
-    std::string text = "process " + history.ProcessName(op.process) + ": " +
-                       Shorten(DescribeBriefly(history, i, detail), 300) + " (" +
-                       OutcomeName(op.outcome) +
-                       (end > call ? " after " + Duration(end - call) : "");
+    std::string text =
+        Format("process {}: {} ({}{}", history.ProcessName(op.process),
+               Shorten(DescribeBriefly(history, i, detail), 300), OutcomeName(op.outcome),
+               end > call ? Format(" after {}", Duration(end - call)) : "");
     text += op.call > final_phase ? ", in the final reads)" : ")";
     events.push_back({call, end, history.node_names()[history.nodes()[i]], std::move(text)});
   }
@@ -243,8 +246,8 @@ std::optional<FirstViolation> FirstViolationOf(const ReportInput& input) {
   } else if (cited.empty()) {
     first.moment = events.back().time;
     first.what = first.anomaly.detail.contains("answers")
-                     ? events.back().node + " " + Shorten(events.back().text, 160)
-                     : "the server of " + events.back().node + " crashed";
+                     ? Format("{} {}", events.back().node, Shorten(events.back().text, 160))
+                     : Format("the server of {} crashed", events.back().node);
   } else {
     DateByOperations(history, stopper ? std::vector{*stopper} : cited, &first);
   }

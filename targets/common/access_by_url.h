@@ -1,6 +1,7 @@
 // Target::Access for a store that needs no login.
 #pragma once
 
+#include "harness/base/format.h"
 #include "harness/record/logins/store_url.h"
 #include "harness/run/cluster.h"
 
@@ -10,7 +11,7 @@ inline std::map<std::string, std::string> AccessByUrl(const Node& node, const st
                                                       uint16_t port) {
   return {{"HOST", node.address()},
           {"PORT", std::to_string(port)},
-          {"URL", scheme + "://" + HostAndPort(node.address(), port)},
+          {"URL", Format("{}://{}", scheme, HostAndPort(node.address(), port))},
           {"DATA", node.data_directory()}};
 }
 

@@ -2,6 +2,7 @@
 #include "targets/common/node_programs.h"
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/run/nodes/on_node.h"
 #include "targets/common/programs.h"
@@ -22,7 +23,7 @@ asio::awaitable<std::string> ProgramsFolderOn(Node& node, std::string store) {
   const std::string cache = co_await VariableOn(node, "XDG_CACHE_HOME");
   const std::string home = co_await VariableOn(node, "HOME");
   const std::string user = co_await VariableOn(node, "SUDO_USER");
-  const std::vector<fs::path> caches = {cache, home + "/.cache", "/home/" + user + "/.cache"};
+  const std::vector<fs::path> caches = {cache, home + "/.cache", Format("/home/{}/.cache", user)};
   for (const fs::path& folder : caches) {
     if (!folder.is_absolute()) continue;
     std::string programs = folder / "cleave/programs" / store;
@@ -42,11 +43,13 @@ asio::awaitable<fs::path> FindProgramOn(Node& node, std::string name, std::strin
   fs::path found = co_await FirstProgramOn(node, PlacesOfProgram(name, folder, all));
   if (!found.empty()) co_return found;
   if (!folder.empty()) {
-    throw std::runtime_error("there is no program `" + name + "` in " + folder + OnMachine(node) +
-                             ": --bin names a folder on the nodes");
+    throw std::runtime_error(
+        Format("there is no program `{}` in {}{}: --bin names a folder on the nodes", name, folder,
+               OnMachine(node)));
   }
-  throw std::runtime_error(name + " is not installed" + OnMachine(node) +
-                           ": install it there, or name its folder there with --bin");
+  throw std::runtime_error(
+      Format("{} is not installed{}: install it there, or name its folder there with --bin", name,
+             OnMachine(node)));
 }
 
 asio::awaitable<std::string> VersionLineOn(Node& node, fs::path program) {
@@ -86,7 +89,7 @@ asio::awaitable<std::string> ProgramOnNodes::Version(Cluster& cluster, std::stri
 }
 
 std::string OnMachine(const Node& node) {
-  return node.site().remote ? " on " + node.name() + " (" + node.address() + ")" : "";
+  return node.site().remote ? Format(" on {} ({})", node.name(), node.address()) : "";
 }
 
 std::set<std::string> AdmittedAddresses(const Cluster& cluster) {
@@ -99,7 +102,7 @@ std::set<std::string> AdmittedAddresses(const Cluster& cluster) {
 }
 
 std::string BeforePort(const std::string& address) {
-  return !address.contains(':') ? address : "[" + address + "]";
+  return !address.contains(':') ? address : Format("[{}]", address);
 }
 
 }  // namespace cleave

@@ -7,6 +7,7 @@
 #include <atomic>
 #include <cstring>
 
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/record/logins/store_url.h"
 #include "targets/common/socket_wait.h"
@@ -23,7 +24,7 @@ constexpr std::chrono::seconds kTlsHandshakeTime{5};
 [[noreturn]] void ThrowNetworkError(const error_code& error, const std::string& doing, bool sent) {
   namespace e = asio::error;
   if (error == e::operation_aborted) throw boost::system::system_error(error);
-  const std::string text = doing + ": " + error.message();
+  const std::string text = Format("{}: {}", doing, error.message());
   if (error == e::connection_refused) throw StoreError("connection-refused", text, !sent);
   if (error == e::timed_out) throw StoreError("connect-timeout", text, !sent);
   if (error == e::host_unreachable || error == e::network_unreachable || error == e::network_down) {
@@ -42,7 +43,8 @@ void ConnectToPath(const std::string& path, tcp::socket* into) {
   errno = ENAMETOOLONG;
   if (copied == path.size() && connect(into->native_handle(), any, sizeof address) == 0) return;
   const error_code error(errno, boost::system::system_category());
-  throw StoreError("connection-refused", "connecting to " + path + ": " + error.message(), true);
+  throw StoreError("connection-refused", Format("connecting to {}: {}", path, error.message()),
+                   true);
 }
 
 struct HostLookup {
@@ -77,7 +79,7 @@ asio::awaitable<std::vector<asio::ip::address>> LookUpHost(std::string host) {
   co_await WaitUntil(side.done, asio::posix::stream_descriptor::wait_read, std::nullopt);
   if (lookup->error == 0) co_return lookup->addresses;
   throw StoreError("unreachable",
-                   "cannot resolve the host name " + host + ": " + gai_strerror(lookup->error),
+                   Format("cannot resolve the host name {}: {}", host, gai_strerror(lookup->error)),
                    true);
 }
 
@@ -117,7 +119,7 @@ asio::awaitable<std::string> StoreSocket::Connect(std::string host, uint16_t por
     error = deadline.Passed() ? asio::error::timed_out : result;
     if (!error || error == asio::error::operation_aborted) break;
   }
-  if (error) ThrowNetworkError(error, "connecting to " + HostAndPort(host, port), false);
+  if (error) ThrowNetworkError(error, Format("connecting to {}", HostAndPort(host, port)), false);
   socket_->set_option(tcp::no_delay(true), ignored);
   if (tls) {
     tls_ = std::make_unique<TlsSession>(tls, host);

@@ -6,6 +6,7 @@
 
 #include <cstring>
 
+#include "harness/base/format.h"
 #include "harness/run/client.h"
 
 namespace cleave {
@@ -23,7 +24,7 @@ std::string TakeTlsError() {
 }
 
 void RequireTlsFile(int result, const std::string& what) {
-  if (result != 1) throw std::runtime_error("cannot use " + what + ": " + TakeTlsError());
+  if (result != 1) throw std::runtime_error(Format("cannot use {}: {}", what, TakeTlsError()));
 }
 
 }  // namespace
@@ -47,13 +48,13 @@ TlsContext MakeTlsContext(const TlsFiles& files, const std::string& protocol) {
   RequireTlsFile(files.authorities.empty()
                      ? SSL_CTX_set_default_verify_paths(context)
                      : SSL_CTX_load_verify_locations(context, files.authorities.c_str(), nullptr),
-                 "the CA certificate " + files.authorities);
+                 Format("the CA certificate {}", files.authorities));
   if (files.certificate.empty()) return owner;
   const std::string& key = files.key.empty() ? files.certificate : files.key;
   RequireTlsFile(SSL_CTX_use_certificate_chain_file(context, files.certificate.c_str()),
-                 "the client certificate " + files.certificate);
+                 Format("the client certificate {}", files.certificate));
   RequireTlsFile(SSL_CTX_use_PrivateKey_file(context, key.c_str(), SSL_FILETYPE_PEM),
-                 "the key in " + key);
+                 Format("the key in {}", key));
   return owner;
 }
 
@@ -77,8 +78,8 @@ void TlsSession::Fail() const {
   const std::string error = TakeTlsError();
   const long verified = SSL_get_verify_result(ssl_.get());
   if (verified == X509_V_OK) throw StoreError("tls", "TLS: " + error);
-  throw StoreError("tls", std::string("the server's certificate cannot be verified: ") +
-                              X509_verify_cert_error_string(verified));
+  throw StoreError("tls", Format("the server's certificate cannot be verified: {}",
+                                 X509_verify_cert_error_string(verified)));
 }
 
 bool TlsSession::Handshake() {

@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include "harness/base/base64.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -32,10 +33,10 @@ std::vector<fs::path> EntriesToUpload(const fs::path& top) {
     if (it->is_regular_file()) bytes += it->file_size();
     if (it->is_regular_file() || it->is_directory()) entries.push_back(*it);
     if (bytes <= kMostUploadedMegabytes * 1'000'000) continue;
-    throw std::runtime_error(top.string() + " has more than " +
-                             std::to_string(kMostUploadedMegabytes) +
-                             " MB, too much to copy to every node: move the target file and the "
-                             "files that its commands need into a folder of their own");
+    throw std::runtime_error(
+        Format("{} has more than {} MB, too much to copy to every node: move the target file and "
+               "the files that its commands need into a folder of their own",
+               top.string(), kMostUploadedMegabytes));
   }
   return entries;
 }
@@ -50,7 +51,7 @@ class UploadMessages {
     std::string bytes(kUploadPiece, '\0');
     for (size_t offset = 0; !in.eof(); offset += kUploadPiece) {
       in.read(bytes.data(), kUploadPiece);
-      if (!in && !in.eof()) throw std::runtime_error("cannot read " + file.string());
+      if (!in && !in.eof()) throw std::runtime_error(Format("cannot read {}", file.string()));
       const auto size = static_cast<size_t>(in.gcount());
       piece["offset"] = offset;
       piece["bytes"] = Base64Encode(std::string_view(bytes).substr(0, size));

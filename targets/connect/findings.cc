@@ -5,6 +5,8 @@
 #include <iomanip>
 #include <sstream>
 
+#include "harness/base/format.h"
+#include "harness/base/split.h"
 #include "harness/base/words.h"
 
 namespace cleave {
@@ -20,10 +22,9 @@ std::string NameOfHazard(Hazard hazard) { return kHazardNames[static_cast<size_t
 
 StoreFindings::StoreFindings(const std::string& allowed) {
   const std::vector<std::string> known(std::begin(kHazardNames), std::end(kHazardNames));
-  std::istringstream names(allowed);
-  for (std::string name; std::getline(names, name, ',');) {
+  for (const std::string& name : SplitAt(allowed, ',')) {
     if (!std::ranges::contains(known, name)) {
-      throw std::runtime_error("?allow= has an " + UnknownWord("hazard", name, known));
+      throw std::runtime_error(Format("?allow= has an {}", UnknownWord("hazard", name, known)));
     }
     allowed_.push_back(name);
   }
@@ -38,9 +39,10 @@ bool StoreFindings::Allows(Hazard hazard) const {
 }
 
 void StoreFindings::Refuse(Hazard hazard, const std::string& harm, const std::string& remedy) {
-  if (Allows(hazard)) return Notice("go on although " + harm);
-  throw StoreRefused(harm + "\n  " + remedy + "\n  if you know that it does no harm, add ?allow=" +
-                     NameOfHazard(hazard) + " to the URL");
+  if (Allows(hazard)) return Notice(Format("go on although {}", harm));
+  throw StoreRefused(
+      Format("{}\n  {}\n  if you know that it does no harm, add ?allow={} to the URL", harm, remedy,
+             NameOfHazard(hazard)));
 }
 
 bool StoreFindings::Holds(const SafetyAnswer& answer, const SafetyCheck& check) {

@@ -12,6 +12,7 @@
 #include <sstream>
 #include <vector>
 
+#include "harness/base/format.h"
 #include "harness/base/json.h"
 #include "harness/record/run_directory.h"
 
@@ -36,14 +37,14 @@ std::string SpaceOfProcesses() {
   // A new pid namespace may still have the /proc of the old one.
   const bool own = std::filesystem::read_symlink("/proc/self", error) == std::to_string(getpid());
   const std::string boot = FirstLineOfProc("sys/kernel/random/boot_id");
-  return space.empty() || boot.empty() || !own ? "" : boot + " " + space;
+  return space.empty() || boot.empty() || !own ? "" : Format("{} {}", boot, space);
 }
 
 /// When a process started, which tells it from a later one with its number. "ended" for a zombie,
 /// and "" if /proc hides it.
 std::string BirthOfProcess(int pid) {
   constexpr size_t kStartField = 19;  // counted from the state: see proc(5)
-  const std::string stat = FirstLineOfProc(std::to_string(pid) + "/stat");
+  const std::string stat = FirstLineOfProc(Format("{}/stat", pid));
   std::istringstream rest(stat.substr(stat.rfind(')') + 1));
   const std::vector<std::string> fields(std::istream_iterator<std::string>(rest), {});
   if (fields.size() <= kStartField) return "";
@@ -56,18 +57,19 @@ OwnerState StateOfKnownOwner(const Json& owner, std::chrono::system_clock::time_
   const int pid = owner.at("pid");
   if (pid > 0 && !space.empty() && space == SpaceOfProcesses() &&
       host == FirstLineOfProc("sys/kernel/hostname")) {
-    const std::string process = "its process " + std::to_string(pid), birth = BirthOfProcess(pid);
+    const std::string process = Format("its process {}", pid), birth = BirthOfProcess(pid);
     const bool gone = kill(pid, 0) != 0 && errno == ESRCH;
     if (gone || (!birth.empty() && birth != owner.at("birth").get<std::string>())) {
-      return {Life::kDead, process + " has ended"};
+      return {Life::kDead, Format("{} has ended", process)};
     }
-    return {Life::kAlive, process + " is running"};
+    return {Life::kAlive, Format("{} is running", process)};
   }
-  const std::string began = "it was started on " + host;
-  if (!owner.contains("until")) return {Life::kUnknown, began + " without a time limit"};
+  const std::string began = Format("it was started on {}", host);
+  if (!owner.contains("until")) return {Life::kUnknown, Format("{} without a time limit", began)};
   const auto until = std::chrono::system_clock::from_time_t(owner.at("until").get<int64_t>());
-  if (now > until) return {Life::kDead, began + ", and its time ended at " + UtcText(until)};
-  return {Life::kUnknown, began + ", and may last until " + UtcText(until)};
+  if (now > until)
+    return {Life::kDead, Format("{}, and its time ended at {}", began, UtcText(until))};
+  return {Life::kUnknown, Format("{}, and may last until {}", began, UtcText(until))};
 }
 
 }  // namespace
@@ -88,10 +90,10 @@ void AddLeftoverKeys(const std::string& prefix, const std::vector<std::string>& 
   for (const std::string& key : keys) {
     if (!key.starts_with(prefix)) continue;
     const std::string scope = ScopeAtStart(std::string_view(key).substr(prefix.size()));
-    const std::string start = prefix + scope + "/";
+    const std::string start = Format("{}{}/", prefix, scope);
     if (scope.empty() || !key.starts_with(start)) continue;
     if (std::ranges::contains(*found, scope, &Leftover::scope)) continue;
-    found->push_back({scope, "the keys that begin with " + start});
+    found->push_back({scope, Format("the keys that begin with {}", start)});
   }
 }
 

@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <string>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 
 enum class TlsLevel : uint8_t { kNone, kIfOffered, kUnverified, kAuthority, kVerified };
@@ -14,7 +16,7 @@ inline std::string LoginWords(const std::string& account, TlsLevel tls) {
       "without TLS", "over TLS only if the server offers it, and NOT verify its certificate",
       "over TLS, but NOT verify the server's certificate",
       "over TLS, and verify the server's authority but NOT its name", "over verified TLS"};
-  return (account.empty() ? "use no login, and connect " : "log in as " + account + " ") +
+  return (account.empty() ? "use no login, and connect " : Format("log in as {} ", account)) +
          kWords[static_cast<size_t>(tls)];
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/base/format.h"
 #include "harness/run/clients/answers.h"
 #include "targets/connect/running_store.h"
 #include "targets/connect/time_limits.h"
@@ -24,7 +25,7 @@ constexpr std::string_view kErrorsOfBlindLook[] = {"nonsense", "too-many-clients
 
 std::string ConcurrencyAdvice(int64_t clients) {
   if (clients < 1) return "no --concurrency is low enough: wait for free connections";
-  return "use --concurrency " + std::to_string(clients) + " or less, or raise the limit";
+  return Format("use --concurrency {} or less, or raise the limit", clients);
 }
 
 }  // namespace
@@ -71,7 +72,7 @@ asio::awaitable<void> RunningStore::ReachAll() {
 
 asio::awaitable<void> RunningStore::InspectAll() {
   for (size_t server = 0; server < ServersWithClients(); ++server) {
-    const std::string refused = "cannot test " + urls_[server].PublicText() + ": ";
+    const std::string refused = Format("cannot test {}: ", urls_[server].PublicText());
     try {
       co_await FinishWithin(patience_, Inspect(server));
       co_await FinishWithin(patience_, RequireRoom(server));
@@ -82,7 +83,7 @@ asio::awaitable<void> RunningStore::InspectAll() {
     } catch (const StoreError& error) {
       throw std::runtime_error(refused + Explained(error));
     } catch (const std::exception& error) {
-      throw StoreRefused(refused + "a safety check failed unexpectedly: " + error.what());
+      throw StoreRefused(Format("{}a safety check failed unexpectedly: {}", refused, error.what()));
     }
   }
 }
@@ -115,13 +116,13 @@ void RunningStore::RequireConnections(const ConnectionRoom& room) {
   to_leave_ = std::clamp<int64_t>((free - ConnectionsNeeded()) / 2, 1, ConnectionsNeeded());
   // The connections of the look before may not have ended yet.
   if (options_.looked || free >= ConnectionsNeeded()) return;
-  throw StoreRefused(LackOfConnections(free, room.limit + " leaves only " + std::to_string(free)));
+  throw StoreRefused(LackOfConnections(free, Format("{} leaves only {}", room.limit, free)));
 }
 
 std::string RunningStore::LackOfConnections(int64_t free, const std::string& why) const {
   const auto servers = static_cast<int64_t>(ServersWithClients());
-  return "the run needs " + std::to_string(ConnectionsNeeded()) + " connections, and " + why +
-         "\n  " + ConcurrencyAdvice((free - 1) * servers);
+  return Format("the run needs {} connections, and {}\n  {}", ConnectionsNeeded(), why,
+                ConcurrencyAdvice((free - 1) * servers));
 }
 
 /// The limits of poolers and proxies cannot be read. Connections are opened one after the other, so
@@ -156,22 +157,23 @@ asio::awaitable<void> RunningStore::TryConnections(size_t server) {
     if (why.empty()) co_return;
   }
   throw StoreRefused(LackOfConnections(
-      most, "the server or its pooler gave only " + std::to_string(most) + " (then: " + why + ")"));
+      most, Format("the server or its pooler gave only {} (then: {})", most, why)));
 }
 
 asio::awaitable<void> RunningStore::RequireRoom(size_t server) {
   const DataRoom room = co_await RoomOf(server);
-  if (!findings_.Holds(room.limited, {"the store is near its " + room.name,
-                                      "a run could " + room.harm, room.remedy})) {
+  if (!findings_.Holds(room.limited, {Format("the store is near its {}", room.name),
+                                      Format("a run could {}", room.harm), room.remedy})) {
     co_return;
   }
   if (room.limit - room.used < room.Needed()) {
-    findings_.Refuse(Hazard::kRoom, room.Words() + ", so a run could " + room.harm, room.remedy);
+    findings_.Refuse(Hazard::kRoom, Format("{}, so a run could {}", room.Words(), room.harm),
+                     room.remedy);
   }
   if (findings_.Allows(Hazard::kRoom)) co_return;
   // After the question this is no news: a run that does end early says why.
   if (cluster_ == nullptr) {
-    findings_.Notice("end the run early if the store comes near its " + room.name);
+    findings_.Notice(Format("end the run early if the store comes near its {}", room.name));
   }
   with_limit_.push_back(server);
 }
@@ -180,7 +182,8 @@ asio::awaitable<void> RunningStore::BeforeClients(RunNotes notes) {
   const auto executor = co_await asio::this_coro::executor;
   const auto ended = [this, notes](const std::exception_ptr& error) {
     if (error)
-      EndEarly(notes, "because the watch of the store's room failed: " + ExceptionText(error));
+      EndEarly(notes,
+               Format("because the watch of the store's room failed: {}", ExceptionText(error)));
   };
   for (const size_t server : with_limit_) asio::co_spawn(executor, WatchRoom(server, notes), ended);
 }
@@ -200,18 +203,18 @@ asio::awaitable<void> RunningStore::WatchRoom(size_t server, RunNotes notes) {
     if (room.limited.kind() == SafetyAnswer::Kind::kCannotTell) {
       spare = 0;
       if (++blind < kMostBlindLooks) continue;
-      EndEarly(notes, "because the store no longer tells its room: " + room.limited.why());
+      EndEarly(notes, Format("because the store no longer tells its room: {}", room.limited.why()));
     }
     blind = 0;
     if (room.limited.kind() != SafetyAnswer::Kind::kYes) continue;
     spare = room.limit - room.used - room.Needed() / 2;
-    if (spare < 0) EndEarly(notes, "before it could " + room.harm + ": " + room.Words());
+    if (spare < 0) EndEarly(notes, Format("before it could {}: {}", room.harm, room.Words()));
   }
 }
 
 void RunningStore::EndEarly(const RunNotes& notes, const std::string& why) {
   if (std::exchange(main_phase_ended_, true)) return;
-  warnings_.push_back("the run ended early, " + why);
+  warnings_.push_back(Format("the run ended early, {}", why));
   notes.end_main_phase();
 }
 

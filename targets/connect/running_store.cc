@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/base/consent.h"
+#include "harness/base/format.h"
 #include "harness/record/left_data.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/nodes/nodes.h"
@@ -25,7 +26,7 @@ constexpr size_t kTriesOfOneAddress = 12;
 std::runtime_error CannotConnect(StoreUrl url, const std::string& why) {
   const std::set<std::string> places = {"host", "hostaddr", "port", "service", "socket"};
   std::erase_if(url.parameters, [&](const auto& given) { return !places.contains(given.first); });
-  return std::runtime_error("cannot connect to " + url.PublicText() + ": " + why);
+  return std::runtime_error(Format("cannot connect to {}: {}", url.PublicText(), why));
 }
 
 /// Sends the operations that only read to another client.
@@ -57,7 +58,7 @@ std::map<std::string, std::string> RunningStore::Access(const Node& node) const 
       {"HOST", url.host},
       {"USER", url.user},
       {"PASSWORD", url.password},
-      {"PREFIX", urls_[0].Parameter("prefix") + options_.scope + "/"}};
+      {"PREFIX", Format("{}{}/", urls_[0].Parameter("prefix"), options_.scope)}};
   if (url.port != 0) access["PORT"] = std::to_string(url.port);
   return access;
 }
@@ -94,7 +95,7 @@ void RunningStore::TakeOwnParameters(StoreUrl& url) {
     const auto given = url.parameters.extract(name);
     if (given && !own_parameters_.emplace(name, given.mapped()).second &&
         own_parameters_[name] != given.mapped()) {
-      throw std::runtime_error("another URL has another ?" + name + "=");
+      throw std::runtime_error(Format("another URL has another ?{}=", name));
     }
   }
   findings_ = StoreFindings(OwnParameter("allow"));
@@ -116,7 +117,7 @@ std::string RunningStore::Explained(const StoreError& error) const {
 std::vector<std::string> RunningStore::Warnings() const {
   std::vector<std::string> warnings = warnings_;
   for (const OpenQuestion& question : findings_.open()) {
-    if (claimed_) warnings.push_back("no check could tell whether " + question.whether);
+    if (claimed_) warnings.push_back(Format("no check could tell whether {}", question.whether));
   }
   return warnings;
 }
@@ -133,7 +134,8 @@ asio::awaitable<void> RunningStore::Prepare(Cluster& cluster) {
   co_await InspectAll();
   if (!options_.looked) {
     for (const std::string& action : findings_.noticed()) {
-      warnings_.push_back("a later look at the store showed that Cleave would also " + action);
+      warnings_.push_back(
+          Format("a later look at the store showed that Cleave would also {}", action));
     }
     // The user has agreed to this late look, and must hear its doubts before the first write.
     if (!findings_.open().empty()) RequireConsent(OpenQuestions(), true);
@@ -158,15 +160,15 @@ asio::awaitable<void> RunningStore::Reach(size_t server) {
     co_await LookUp(server);
     co_await FinishWithin(patience_, Greet(server));
   } catch (const StoreRefused& refusal) {
-    throw StoreRefused("cannot test " + urls_[server].PublicText() + ": " + refusal.what());
+    throw StoreRefused(Format("cannot test {}: {}", urls_[server].PublicText(), refusal.what()));
   } catch (const std::exception& error) {
     if (cluster_ == nullptr || !cluster_->nodes()[server]->site().remote) {
       throw CannotConnect(urls_[server], error.what());
     }
     throw CannotConnect(urls_[server],
-                        error.what() + ("\n  if " + cluster_->nodes()[server]->name()) +
-                            " is no server of the store, leave it out of the cluster file, or name "
-                            "it among the \"coordinators\" or \"proxies\"");
+                        Format("{}\n  if {} is no server of the store, leave it out of the cluster "
+                               "file, or name it among the \"coordinators\" or \"proxies\"",
+                               error.what(), cluster_->nodes()[server]->name()));
   }
   // A login on another continent takes longer than probes usually may.
   probe_time_ = std::max(probe_time_, 2 * (steady_clock::now() - begin));
@@ -180,10 +182,10 @@ asio::awaitable<void> RunningStore::MakeScope() {
   } catch (const StoreError& error) {
     claimed_ = claimed_ || !error.definite;
     // The clean-up cannot see a write that still waits in the server.
-    const std::string late = "\n  the store may still do it; then run `" + HealCommand() +
-                             " --ended " + options_.scope + "`";
-    throw std::runtime_error("cannot create " + ScopeWords() + ": " + Explained(error) +
-                             (error.symbol == "timeout" && ListsLeftovers() ? late : ""));
+    const std::string late = Format("\n  the store may still do it; then run `{} --ended {}`",
+                                    HealCommand(), options_.scope);
+    throw std::runtime_error(Format("cannot create {}: {}{}", ScopeWords(), Explained(error),
+                                    error.symbol == "timeout" && ListsLeftovers() ? late : ""));
   }
 }
 
@@ -201,7 +203,7 @@ asio::awaitable<void> RunningStore::AwaitScope(size_t server) {
     }
     co_await SpareTheStore();
   }
-  throw std::runtime_error("cannot test " + urls_[server].PublicText() + ": " + why);
+  throw std::runtime_error(Format("cannot test {}: {}", urls_[server].PublicText(), why));
 }
 
 asio::awaitable<void> RunningStore::Start(Node& node) {
@@ -300,16 +302,16 @@ asio::awaitable<void> RunningStore::CleanUp() {
     }
     co_await SpareTheStore();
   }
-  throw std::runtime_error(kPleaseRemove + ScopeWords() + " from " + urls_[0].PublicText() +
-                           ", because Cleave could not: " + why + HealAdvice());
+  throw std::runtime_error(Format("{}{} from {}, because Cleave could not: {}{}", kPleaseRemove,
+                                  ScopeWords(), urls_[0].PublicText(), why, HealAdvice()));
 }
 
 std::string RunningStore::HealCommand() const {
-  return "cleave heal " + target_word_ + " --connect URL";
+  return Format("cleave heal {} --connect URL", target_word_);
 }
 
 std::string RunningStore::HealAdvice() const {
-  return prepared_ && ListsLeftovers() ? "\n  `" + HealCommand() + "` removes it later" : "";
+  return prepared_ && ListsLeftovers() ? Format("\n  `{}` removes it later", HealCommand()) : "";
 }
 
 asio::awaitable<std::vector<Leftover>> RunningStore::FindLeftovers() {
@@ -320,7 +322,8 @@ asio::awaitable<std::vector<Leftover>> RunningStore::FindLeftovers() {
       co_await FinishWithin(patience_, KeepResult(ListLeftovers(&found), &done));
     }
   } catch (const StoreError& error) {
-    throw std::runtime_error("cannot look at " + urls_[0].PublicText() + ": " + Explained(error));
+    throw std::runtime_error(
+        Format("cannot look at {}: {}", urls_[0].PublicText(), Explained(error)));
   }
   std::ranges::sort(found, {}, &Leftover::scope);
   co_return found;

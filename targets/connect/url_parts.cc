@@ -3,6 +3,7 @@
 
 #include <re2/re2.h>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 
@@ -18,20 +19,21 @@ std::optional<bool> TurnsTlsOn(const std::string& value) {
 
 void RequireValuesOfParameters(const StoreUrl& url) {
   for (const auto& [name, value] : url.parameters) {
-    if (value.empty()) throw UsageError("--connect: the URL's parameter " + name + " is empty");
+    if (value.empty()) throw UsageError(Format("--connect: the URL's parameter {} is empty", name));
   }
 }
 
 std::string WhySchemeIsNeeded(const std::string& plain_scheme) {
-  return "without a scheme, the URL does not say whether the login needs TLS: ask for TLS, or "
-         "begin the URL with " +
-         plain_scheme + ":// to send the login in clear";
+  return Format(
+      "without a scheme, the URL does not say whether the login needs TLS: ask for TLS, or begin "
+      "the URL with {}:// to send the login in clear",
+      plain_scheme);
 }
 
 void UnusedParts::RequireNone(const std::string& store) const {
   if (refused.empty()) return;
-  throw UsageError("--connect: " + store + " cannot honour " + Join(refused) + "\n  it accepts " +
-                   accepted);
+  throw UsageError(
+      Format("--connect: {} cannot honour {}\n  it accepts {}", store, Join(refused), accepted));
 }
 
 }  // namespace cleave

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <sstream>
 
+#include "harness/base/format.h"
+#include "harness/base/split.h"
 #include "harness/base/words.h"
 #include "targets/described/description.h"
 
@@ -25,8 +27,7 @@ std::vector<SettingCondition> ReadSettingConditions(const DescriptionReader& in,
   std::vector<std::string> names(settings.size());
   std::ranges::transform(settings, names.begin(), &TargetFlag::name);
   std::vector<SettingCondition> conditions;
-  std::istringstream words(text);
-  for (std::string word; words >> word;) {
+  for (const std::string& word : SplitWords(text)) {
     const size_t equals = word.find('=');
     if (equals >= word.size() - 1) in.Expect("when", kWhenExpected, text);
     const std::string name = word.substr(0, equals);
@@ -36,7 +37,7 @@ std::vector<SettingCondition> ReadSettingConditions(const DescriptionReader& in,
     std::istringstream values(word.substr(equals + 1));
     for (std::string value; std::getline(values, value, '|');) {
       if (setting->any.empty() && !std::ranges::contains(setting->values, value)) {
-        in.Fail(UnknownWord("value of " + name + " in \"when\"", value, setting->values));
+        in.Fail(UnknownWord(Format("value of {} in \"when\"", name), value, setting->values));
       }
       conditions.back().values.insert(value);
     }
@@ -50,7 +51,7 @@ void RequireChoosableKeys(const JsonReader& entry) {
   // Commands such as `cleave install` read these before they know any setting.
   for (const std::string key : {"name", "settings", "when", "workloads", "script", "packages",
                                 "conda", "install", "releases", "maven"}) {
-    if (entry.json().contains(key)) entry.Fail("no setting can change \"" + key + "\"");
+    if (entry.json().contains(key)) entry.Fail(Format("no setting can change \"{}\"", key));
   }
 }
 

@@ -5,10 +5,10 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include <format>
 #include <mutex>
 #include <ranges>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/program_output.h"
 #include "harness/base/read_file.h"
@@ -34,7 +34,7 @@ AnswerOfCompose AskCompose(std::vector<std::string> words, const fs::path& folde
     options.environment.emplace(pair.substr(0, pair.find('=')), pair.substr(pair.find('=') + 1));
   }
   std::string output = OutputOfProgram(options, std::chrono::minutes(1));
-  std::string said = ContentOfFile(std::format("/proc/self/fd/{}", errors.get()));
+  std::string said = ContentOfFile(Format("/proc/self/fd/{}", errors.get()));
   RE2::GlobalReplace(&said, R"re(time="[^"]*" level=\w+ msg="(.*)")re", R"(\1)");
   RE2::GlobalReplace(&said, R"(\\")", "\"");
   return {std::move(output), WithoutLastBlanks(said)};
@@ -87,7 +87,8 @@ void HideValueOfVariable(const std::string& text) {
 }
 
 ComposeModel ReadComposeModel(const fs::path& file) {
-  if (!is_regular_file(file)) throw UsageError("there is no Compose file " + file.string());
+  if (!is_regular_file(file))
+    throw UsageError(Format("there is no Compose file {}", file.string()));
   const std::vector<std::string> command = CommandOfCompose(file);
   const auto ask = [&](std::initializer_list<std::string> options) {
     std::vector<std::string> words = command;
@@ -98,8 +99,8 @@ ComposeModel ReadComposeModel(const fs::path& file) {
   ComposeModel model = {TryParseJson(WithSingleDollars(config.output)), {}, config.errors};
   const AnswerOfCompose variables = model.json.is_object() ? ask({"--environment"}) : config;
   if (!model.json.is_object() || variables.output.empty()) {
-    throw UsageError(std::format("{}: `{}` says: {}", file.filename().string(), Join(command, " "),
-                                 variables.errors));
+    throw UsageError(Format("{}: `{}` says: {}", file.filename().string(), Join(command, " "),
+                            variables.errors));
   }
   model.json["environment"] =
       VariablesOfLines(variables.output.substr(0, variables.output.size() - 1) |

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
+#include "harness/base/status.h"
 #include "targets/described/prefixed_client.h"
 #include "targets/described/running.h"
 #include "targets/described/start_fields.h"
@@ -97,38 +99,42 @@ std::string PasswordAsArgument(const UserDescription& description, const StoreUr
   return "";
 }
 
-std::string WhyNotSafe(const UserDescription& description, const std::string& interface) {
+Status CheckSparesUserData(const UserDescription& description, const std::string& interface) {
   if (!description.connect.refusal.empty()) {
-    return description.name + " tests no running store: " + description.connect.refusal;
+    return std::unexpected(
+        Format("{} tests no running store: {}", description.name, description.connect.refusal));
   }
   if (description.localhost || description.private_files) {
     const char* const key = description.localhost ? "localhost" : "private_files";
-    return description.name + " has \"" + key + "\": true, which is only for nodes that Cleave " +
-           "starts on this machine. Remove the key to use --connect";
+    return std::unexpected(
+        Format("{} has \"{}\": true, which is only for nodes that Cleave starts on this machine. "
+               "Remove the key to use --connect",
+               description.name, key));
   }
   const UserDescription running = ForRunningStore(description, interface);
   if (!description.connect.data.empty() &&
       (ClientGetsPrefix(description, interface) || CanPrefixKeys(interface))) {
-    return "";
+    return {};
   }
   Command used = running.NeedsOfClients();
   for (const auto& [name, value] : running.environment) used.push_back(value);
   if (const std::string name = SetupValueIn(running, used);
       !name.empty() && running.setup.empty()) {
-    return description.name + " cannot test a running store: its client needs {" + name +
-           "} from \"setup\", which runs there only if it gets {prefix}";
+    return std::unexpected(description.name + " cannot test a running store: its client needs {" +
+                           name + "} from \"setup\", which runs there only if it gets {prefix}");
   }
-  const std::string refused = description.name + " could touch your data in a running store: ";
+  const std::string refused =
+      Format("{} could touch your data in a running store: ", description.name);
   if (!description.cleanup.empty() && !CleanupGetsPrefix(description)) {
-    return refused + "\"cleanup\" does not get {prefix}";
+    return std::unexpected(refused + "\"cleanup\" does not get {prefix}");
   }
-  if (ClientGetsPrefix(description, interface)) return "";
+  if (ClientGetsPrefix(description, interface)) return {};
   if (!description.setup.empty() && running.setup.empty()) {
-    return refused + "neither \"setup\" nor \"client\" gets {prefix}";
+    return std::unexpected(refused + "neither \"setup\" nor \"client\" gets {prefix}");
   }
-  if (CanPrefixKeys(interface)) return "";
-  return refused + "\"client\" chooses the keys of the data type " + interface +
-         ", and does not get {prefix}";
+  if (CanPrefixKeys(interface)) return {};
+  return std::unexpected(refused + "\"client\" chooses the keys of the data type " + interface +
+                         ", and does not get {prefix}");
 }
 
 }  // namespace cleave

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/status.h"
 #include "harness/record/logins/store_url.h"
 #include "targets/described/description.h"
 
@@ -17,8 +18,8 @@ UserDescription ForRunningStore(UserDescription description, const std::string& 
 
 bool ClientGetsPrefix(const UserDescription& description, const std::string& interface);
 
-/// Why a run could touch the user's own data; "" if it cannot.
-std::string WhyNotSafe(const UserDescription& description, const std::string& interface);
+/// Fails if a run could touch the user's own data.
+Status CheckSparesUserData(const UserDescription& description, const std::string& interface);
 
 /// "\"client\" gets {url}"; "" if no command has the password among its arguments.
 std::string PasswordAsArgument(const UserDescription& description, const StoreUrl& url);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "targets/described/connected_file.h"
 #include "targets/described/node_values.h"
 #include "targets/described/running.h"
@@ -73,7 +74,7 @@ Placeholders ForeseenValues(const UserDescription& description, const TargetOpti
   for (const auto& [name, secret] : description.from_setup) common[name] = "{" + name + "}";
   const size_t count = std::max<size_t>(server + 1, FewestNodes(description.roles));
   std::vector<NodePlace> places(count);
-  for (size_t i = 0; i < count; ++i) places[i].name = "n" + std::to_string(i + 1);
+  for (size_t i = 0; i < count; ++i) places[i].name = Format("n{}", i + 1);
   Placeholders values =
       ValuesOfNode(description, common, std::vector(count, of_url), places, server);
   for (const auto& [name, value] : Fill(description.environment, values)) values[name] = value;
@@ -137,7 +138,7 @@ std::vector<PlannedRequest> PlanRequests(const UserDescription& description,
         const Route route = RouteOf(form, RequestFiller(node, given));
         const bool as_written = route.to_url && route.port == named;
         planned.push_back({probe, as_written ? "" : route.Origin(form.transport),
-                           WhyNotToSend(form, route, node)});
+                           CheckSecretsStaySafe(form, route, node).error_or("")});
       }
     }
   }

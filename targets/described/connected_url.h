@@ -21,7 +21,7 @@ Placeholders ForeseenValues(const UserDescription& description, const TargetOpti
 struct PlannedRequest {
   const NodeProbe* probe;
   std::string origin;   // "": it goes to the URL as the user has written it
-  std::string refusal;  // see WhyNotToSend
+  std::string refusal;  // see CheckSecretsStaySafe
 };
 
 /// Where each request of the file will go for each of TargetOptions::urls. Connects to nothing.

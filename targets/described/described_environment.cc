@@ -4,6 +4,7 @@
 #include <cstdlib>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "targets/common/cache.h"
 #include "targets/common/programs.h"
 #include "targets/described/placeholders.h"
@@ -23,7 +24,7 @@ std::string ActivatedFolders() {
   std::string folders;
   const auto add = [&](const char* variable, const char* below) {
     const std::string folder = CallersVariable(variable);
-    if (folder.starts_with('/')) folders += folder + below + ":";
+    if (folder.starts_with('/')) folders += Format("{}{}:", folder, below);
   };
   add("VIRTUAL_ENV", "/bin");
   if (CallersVariable("CONDA_DEFAULT_ENV") != "base") add("CONDA_PREFIX", "/bin");

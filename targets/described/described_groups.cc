@@ -7,6 +7,7 @@
 #include <set>
 #include <tuple>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 
 namespace cleave {
@@ -55,7 +56,7 @@ std::vector<std::pair<std::string, const Json*>> NamedEntries(const Json& list,
   std::vector<std::pair<std::string, const Json*>> named;
   for (const auto& [name, entries] : by_name) {
     for (size_t i = 0; i < entries.size(); ++i) {
-      named.emplace_back(entries.size() == 1 ? name : name + "#" + std::to_string(i), entries[i]);
+      named.emplace_back(entries.size() == 1 ? name : Format("{}#{}", name, i), entries[i]);
     }
   }
   return named;
@@ -84,7 +85,7 @@ DescribedGroups ReadGroups(const JsonReader& in, const ProbeReader& probes, int 
   }
   if (nodes == 0) in.Fail(R"(a list of "groups" names nodes, so the file needs "nodes")");
   for (const Json& entry : *json) {
-    const JsonReader part = in.Part("groups[" + std::to_string(groups.fixed.size()) + "]", entry);
+    const JsonReader part = in.Part(Format("groups[{}]", groups.fixed.size()), entry);
     ReplicaGroup group = ReadFixedGroup(part, nodes);
     if (group.name.empty() || std::ranges::contains(groups.fixed, group.name, &ReplicaGroup::name))
       part.Fail("each group needs a name of its own");
@@ -98,14 +99,16 @@ std::vector<GroupPages::Told> GroupPages::Read(const ProbeAnswer& answer,
                                                const NodeSpellings& nodes) const {
   if (!answer.yes()) throw std::runtime_error(ProbeFailure(answer));
   if (!file_.ask.forms && answer.output.size() >= kLongestPageOfGroups) {
-    throw std::runtime_error("printed more than " + std::to_string(kLongestPageOfGroups >> 20) +
-                             " MiB: let it print only the names, members, leaders and terms");
+    throw std::runtime_error(
+        Format("printed more than {} MiB: let it print only the names, members, leaders and terms",
+               kLongestPageOfGroups >> 20));
   }
   const Json list = file_.list.In(ParseBody(answer.output)).value_or(Json());
   const auto lacks = [&answer](const std::string& what) {
-    return std::runtime_error("lacks " + what + ": it " + answer.Words());
+    return std::runtime_error(Format("lacks {}: it {}", what, answer.Words()));
   };
-  if (!list.is_structured() || list.empty()) throw lacks("a list at " + file_.list.Words());
+  if (!list.is_structured() || list.empty())
+    throw lacks(Format("a list at {}", file_.list.Words()));
   std::vector<Told> all;
   for (const auto& [name, entry] : NamedEntries(list, file_.name)) {
     // A shard that is new, or on its way out, has no members.
@@ -115,14 +118,15 @@ std::vector<GroupPages::Told> GroupPages::Read(const ProbeAnswer& answer,
     told.group.name = name;
     for (const Json& member : members) {
       const std::string node = NodeSpelledAs(member, nodes);
-      if (node.empty()) throw std::runtime_error("lists the unknown node " + DumpJson(member));
+      if (node.empty())
+        throw std::runtime_error(Format("lists the unknown node {}", DumpJson(member)));
       told.group.members.insert(node);
     }
     const std::string leader = NodeSpelledAs(file_.leader.In(*entry).value_or(Json()), nodes);
     if (told.group.members.contains(leader)) told.group.leader = leader;
     told.term = WholeNumber(NumberIfDigits(file_.term.In(*entry).value_or(Json()))).value_or(0);
   }
-  if (all.empty()) throw lacks("the members " + file_.members.Words());
+  if (all.empty()) throw lacks(Format("the members {}", file_.members.Words()));
   return all;
 }
 
@@ -162,7 +166,7 @@ std::vector<ReplicaGroup> GroupPages::Take(const std::map<std::string, ProbeAnsw
 
 std::string GroupPages::Warning() const {
   if (!known_.empty() || failure_.empty()) return "";
-  return "no replica group was ever found: \"groups\" " + failure_;
+  return Format("no replica group was ever found: \"groups\" {}", failure_);
 }
 
 }  // namespace cleave

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/run/nodes/group_teller.h"
 #include "harness/run/nodes/nodes.h"
 #include "targets/described/facts/fact_leaders.h"
@@ -71,7 +72,7 @@ class GroupSources : public GroupTeller {
         meant[word].insert(node.name());
       }
       for (const auto& [port, number] : file_.ports) {
-        meant[":" + std::to_string(file_.PortOf(port, i))].insert(node.name());
+        meant[Format(":{}", file_.PortOf(port, i))].insert(node.name());
       }
     }
     NodeSpellings spellings;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/run/faults/first_fault.h"
@@ -130,11 +131,14 @@ asio::awaitable<bool> LeaderProbe::DeniesLeading(const Node& node) {
 
 std::string LeaderProbe::Warning() const {
   if (!rivals_.empty()) {
-    return "no fault was aimed at the leader, because \"leader\" succeeds on " + Join(rivals_) +
-           " at once, and no term tells them apart. Make it fail on every node that does not lead, "
-           "or let it print the term in which the node has won";
+    return Format(
+        "no fault was aimed at the leader, because \"leader\" succeeds on {} at once, and no term "
+        "tells them apart. Make it fail on every node that does not lead, or let it print the term "
+        "in which the node has won",
+        Join(rivals_));
   }
-  return led_ || failure_.empty() ? "" : "no leader was ever found: \"leader\" " + failure_;
+  return led_ || failure_.empty() ? ""
+                                  : Format("no leader was ever found: \"leader\" {}", failure_);
 }
 
 }  // namespace cleave

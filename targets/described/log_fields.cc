@@ -3,6 +3,8 @@
 
 #include <re2/re2.h>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 namespace {
 
@@ -60,7 +62,7 @@ void ReadEffects(const DescriptionReader& in, UserDescription* out) {
     if (!DescriptionReader::IsName(function) || !text.is_string() || text == "")
       in.Expect("effects", what, json);
     const RE2 pattern(text.get<std::string>(), RE2::Quiet);
-    if (!pattern.ok()) effects.Fail('"' + function + "\" is no pattern: " + pattern.error());
+    if (!pattern.ok()) effects.Fail(Format("\"{}\" is no pattern: {}", function, pattern.error()));
     for (const auto& [name, group] : pattern.NamedCapturingGroups()) {
       if (name != "key" && name != "value")
         effects.Fail(UnknownWord("name of a group", name, {"key", "value"}));

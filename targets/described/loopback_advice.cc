@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 
 std::string LoopbackAdvice(const UserDescription& description, size_t index,
@@ -17,7 +19,7 @@ std::string LoopbackAdvice(const UserDescription& description, size_t index,
   for (const NodeListener& one : listeners) {
     if (one.udp || reached.contains(one.port)) continue;
     if (!reached.empty() && !named.contains(one.port)) continue;
-    const std::string seen = "Port " + std::to_string(one.port) + " is open only on " + one.address;
+    const std::string seen = Format("Port {} is open only on {}", one.port, one.address);
     if (one.address == "::1") {
       return seen + R"(: let the server listen on {ip}, or on 127.0.0.1 with "localhost": true.)";
     }

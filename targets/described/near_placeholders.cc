@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 
 namespace cleave {
@@ -46,7 +47,8 @@ void RefuseNearPlaceholders(const DescriptionReader& in, const std::string& wher
         std::ranges::find_if(real, [&](const auto& name) { return AreOneEditApart(word, name); });
     if (meant == real.end()) continue;
     if (repeated && (word.starts_with("peer.") || word.starts_with("other."))) {
-      in.Fail(UnknownWord("placeholder in " + where, word.substr(word.find('.') + 1), known));
+      in.Fail(
+          UnknownWord(Format("placeholder in {}", where), word.substr(word.find('.') + 1), known));
     }
     in.Fail(Join({"unknown placeholder {", word, "} in ", where, ": did you mean {", *meant, "}?"},
                  ""));

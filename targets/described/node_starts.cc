@@ -1,6 +1,8 @@
 // See node_starts.h.
 #include "targets/described/node_starts.h"
 
+#include "harness/base/format.h"
+
 namespace cleave {
 namespace {
 
@@ -20,7 +22,7 @@ StartCommand ReadStartCommand(const DescriptionReader& in, const Json& json) {
     part.RequireKeys({"first"}, {"first"});
     const Command once =
         part.Words("first", R"(a list of words, e.g. ["--bootstrap"])", word["first"]);
-    command.first.insert(command.first.end(), once.begin(), once.end());
+    command.first.append_range(once);
   }
   return command;
 }
@@ -31,11 +33,11 @@ void ReadStartsAndPorts(const DescriptionReader& in, int most_nodes, UserDescrip
   std::string counted_by = "\"nodes\"";
   const auto count_nodes = [&](const std::string& list, size_t entries) {
     const int nodes = static_cast<int>(entries);
-    const std::string has = list + " has a list of " + std::to_string(nodes);
-    if (nodes > most_nodes) in.Fail(has + ", and the most nodes are " + std::to_string(most_nodes));
+    const std::string has = Format("{} has a list of {}", list, nodes);
+    if (nodes > most_nodes) in.Fail(Format("{}, and the most nodes are {}", has, most_nodes));
     if (out->nodes != 0 && out->nodes != nodes) {
-      in.Fail(has + ", but " + counted_by + " asks for " + std::to_string(out->nodes) +
-              ": give one entry for each node");
+      in.Fail(Format("{}, but {} asks for {}: give one entry for each node", has, counted_by,
+                     out->nodes));
     }
     if (out->nodes == 0) counted_by = list;
     out->nodes = nodes;
@@ -49,7 +51,7 @@ void ReadStartsAndPorts(const DescriptionReader& in, int most_nodes, UserDescrip
     }
   }
   for (const StartCommand& command : out->starts) {
-    out->start.insert(out->start.end(), command.first.begin(), command.first.end());
+    out->start.append_range(command.first);
   }
   out->ports = in.Ports(&out->port_steps, &out->port_lists);
   for (const auto& [name, list] : out->port_lists) {

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <string>
 
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/base/text.h"
@@ -61,8 +62,10 @@ std::string Readiness::WhyNot(const Node& node) const {
   if (last == last_.end() || last->second.failure.empty()) return "";
   const bool may_need_setup = !description_.HasUp() && !description_.ready.OnlyConnects();
   if (!AwaitsSetup() || !may_need_setup) return last->second.failure;
-  return last->second.failure +
-         "\n\"setup\" waits for this probe. If the probe needs the setup, add the probe \"up\".";
+  return Format(
+      "{}\n"
+      "\"setup\" waits for this probe. If the probe needs the setup, add the probe \"up\".",
+      last->second.failure);
 }
 
 void Readiness::AdvanceSetup() {
@@ -90,7 +93,8 @@ void Readiness::EndSetup(const ProbeAnswer& answer) {
   // Secrets leave the log at once, because the run may be killed before it cleans its logs.
   SetupValuesIn(description_, answer);
   WriteFile(SetupLog(), Redact(answer.output));
-  if (!answer.yes()) commands_.Fail("\"setup\" " + answer.ending + ". " + EndOfLog(SetupLog()));
+  if (!answer.yes())
+    commands_.Fail(Format("\"setup\" {}. {}", answer.ending, EndOfLog(SetupLog())));
   TakeSetupAnswer(answer);
   set_up_ = true;
 }
@@ -100,7 +104,7 @@ void Readiness::TakeSetupAnswer(const ProbeAnswer& answer) {
   for (const auto& [name, secret] : description_.from_setup) {
     if (values.contains(name)) continue;
     ProbeAnswer lack = answer;
-    lack.ending = "printed no line " + name + "=VALUE, which \"from_setup\" asks for";
+    lack.ending = Format("printed no line {}=VALUE, which \"from_setup\" asks for", name);
     commands_.Fail("\"setup\" " + lack.Words());
   }
   setup_values_ = values;
@@ -156,7 +160,7 @@ asio::awaitable<bool> Readiness::Passes(const Node& node, const NodeProbe& probe
   co_await pause.async_wait(asio::use_awaitable);
   const ProbeAnswer answer =
       co_await commands_.Ask(node, probe, values_.at(node.name()), description_.probe_timeout);
-  last.failure = answer.yes() ? "" : "\"" + probe.field + "\" " + ProbeFailure(answer);
+  last.failure = answer.yes() ? "" : Format("\"{}\" {}", probe.field, ProbeFailure(answer));
   last.forbidden = answer.kind == ProbeAnswer::kForbidden;
   if (!answer.yes() && (!probe.forms || probe.forms->back().transport == Transport::kCommand)) {
     // Commands without a pause would take the processor from a server that starts.

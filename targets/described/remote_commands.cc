@@ -3,6 +3,7 @@
 #include <sstream>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/run/nodes/on_node.h"
 #include "targets/common/node_programs.h"
 #include "targets/common/programs.h"
@@ -79,7 +80,7 @@ asio::awaitable<void> DescribedCommands::Deploy(Node& node, Deployment what, Pla
   std::vector<std::string> words;
   for (const auto& [name, value] : what.environment) words.push_back(value);
   for (const auto& [field, command] : what.programs) {
-    words.insert(words.end(), command.begin(), command.end());
+    words.append_range(command);
   }
   what.uploads.merge(UploadsFor(words, folder));
   for (const fs::path& path : what.uploads) co_await Upload(node, path);
@@ -113,7 +114,8 @@ asio::awaitable<std::string> DescribedCommands::FindOn(Node& node, std::string f
   const fs::path found = co_await FirstProgramOn(node, places);
   // A run may do without an action, and one that needs it says what is missing.
   if (found.empty() && field != "check" && !field.starts_with("actions.")) {
-    Fail("\"" + field + "\": there is no executable program " + name + OnMachine(node) + Hint());
+    Fail(Format("\"{}\": there is no executable program {}{}{}", field, name, OnMachine(node),
+                Hint()));
   }
   co_return found.lexically_normal().string();
 }
@@ -157,7 +159,7 @@ asio::awaitable<CommandResult> DescribedCommands::Run(const Node& node, std::str
   try {
     result = co_await RunOn(*remote, command, limit, most_output);
   } catch (const std::runtime_error& error) {  // a probe must not throw
-    result.ending = std::string("did not run: ") + error.what();
+    result.ending = Format("did not run: {}", error.what());
   }
   co_return result;
 }
@@ -173,8 +175,8 @@ asio::awaitable<void> DescribedCommands::RequireCheckOn(const Node& node,
     co_await RequireCheck(check, values);
   } catch (const std::runtime_error&) {
     const std::string said = result.output.substr(0, result.output.find_last_not_of("\r\n") + 1);
-    Fail("\"check\" fails on this machine, and" + OnMachine(node) + " it " + result.ending +
-         (said.empty() ? "" : ": " + said) + Hint());
+    Fail(Format("\"check\" fails on this machine, and{} it {}{}{}", OnMachine(node), result.ending,
+                said.empty() ? "" : ": " + said, Hint()));
   }
 }
 

@@ -5,6 +5,8 @@
 #include <memory>
 #include <string>
 
+#include "harness/base/format.h"
+#include "harness/base/status.h"
 #include "harness/base/words.h"
 #include "harness/record/left_data.h"
 #include "harness/run/sleep.h"
@@ -53,18 +55,21 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
     const bool needs_run = !SetupValueIn(description_, needs).empty() ||
                            UsesPlaceholder(needs, "data") || UsesPlaceholder(needs, "logs");
     if (cleanup.empty() || needs_run) return std::nullopt;
-    return Leftover{scope, "the " + NamesWords(access_.PrefixOf(scope))};
+    return Leftover{scope, Format("the {}", NamesWords(access_.PrefixOf(scope)))};
   }
   TargetTraits Traits() const override { return DescribedTraits(description_); }
   Json Description() const override { return description_.json; }
   std::vector<std::string> Warnings() const override {
     if (!store_) return {};
     std::vector<std::string> warnings = store_->Warnings();
-    warnings.insert(warnings.end(), left_out_.begin(), left_out_.end());
-    if (!access_.ignored().empty()) warnings.push_back("the run has ignored " + access_.ignored());
+    warnings.append_range(left_out_);
+    if (!access_.ignored().empty())
+      warnings.push_back(Format("the run has ignored {}", access_.ignored()));
     if (const std::string shown = PasswordAsArgument(description_, urls_[0]); !shown.empty()) {
-      warnings.push_back(shown + " as an argument, so `ps` shows the password to every user of " +
-                         "this machine: pass it in \"environment\"");
+      warnings.push_back(
+          Format("{} as an argument, so `ps` shows the password to every user of this machine: "
+                 "pass it in \"environment\"",
+                 shown));
     }
     if (opened_ && description_.cleanup.empty() && !HasData()) {
       warnings.push_back(ScopeWords() + kStayWithoutCleanup);
@@ -102,9 +107,9 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
       if (facts || !field.starts_with("facts")) fields[request.origin].insert('"' + field + '"');
     }
     std::vector<std::string> actions;
-    if (!access_.ignored().empty()) actions.push_back("ignore " + access_.ignored());
+    if (!access_.ignored().empty()) actions.push_back(Format("ignore {}", access_.ignored()));
     for (const auto& [origin, names] : fields) {
-      actions.push_back("send " + Join({names.begin(), names.end()}) + " to " + origin);
+      actions.push_back(Format("send {} to {}", Join({names.begin(), names.end()}), origin));
     }
     return actions;
   }
@@ -181,7 +186,7 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
       if (request.refusal.empty() || probe.empty()) continue;
       if (probe.field.starts_with("actions") || probe.field.starts_with("facts")) continue;
       if (!probe.requests().front().bare) throw std::runtime_error(request.refusal);
-      left_out_.push_back("a probe was left out: " + request.refusal);
+      left_out_.push_back(Format("a probe was left out: {}", request.refusal));
       (&probe == &description_.ready ? description_.ready : description_.leader) = {};
     }
   }
@@ -222,7 +227,7 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
     std::vector<Leftover> some =
         co_await Data().List(ValuesForData(0), access_.value().prefix, &rounds_);
     for (Leftover& each : some) {
-      each.words = "the " + NamesWords(access_.PrefixOf(each.scope));
+      each.words = Format("the {}", NamesWords(access_.PrefixOf(each.scope)));
       if (!std::ranges::contains(*found, each.scope, &Leftover::scope)) found->push_back(each);
     }
     co_return rounds_.done;
@@ -259,12 +264,13 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
     co_return true;
   }
 
-  std::string ScopeWords() const override { return "the " + NamesWords(prefix_); }
+  std::string ScopeWords() const override { return Format("the {}", NamesWords(prefix_)); }
 
   std::string NamesWords(const std::string& start) const {
     const std::string& place = access_.value().place;
-    return (HasData() ? description_.connect.creates : "keys") + " that begin with " + start +
-           (place.empty() ? "" : " in the " + description_.connect.path + " " + place);
+    return Format("{} that begin with {}{}", HasData() ? description_.connect.creates : "keys",
+                  start,
+                  place.empty() ? "" : Format(" in the {} {}", description_.connect.path, place));
   }
 
   /// Runs a command about the first node with clients, from `server` on.
@@ -284,7 +290,8 @@ class RunningDescribed : public RunningStore, public FactTeller, public Response
       if (!repeats || std::chrono::steady_clock::now() + pause > end) break;
       co_await Sleep(pause);
     }
-    if (!answer.yes()) throw StoreError(probe.field, "\"" + probe.field + "\" " + answer.Words());
+    if (!answer.yes())
+      throw StoreError(probe.field, Format("\"{}\" {}", probe.field, answer.Words()));
     if (setup) store_->TakeSetupAnswer(answer);
   }
 
@@ -318,22 +325,21 @@ ConnectInfo DescribedConnect(const UserDescription& description) {
     return std::make_unique<RunningDescribed>(description, options);
   };
   info.why_not = [description](const TargetOptions& options) {
-    std::string why = WhyNotSafe(description, options.interface);
-    if (why.empty())
-      std::ignore = RunAccess(ForRunningStore(description, options.interface), options);
-    return why;
+    const Status safe = CheckSparesUserData(description, options.interface);
+    if (safe) std::ignore = RunAccess(ForRunningStore(description, options.interface), options);
+    return safe.error_or("");
   };
   const UserDescription running = ForRunningStore(description, "");
   Command used = running.client;
-  used.insert(used.end(), running.connect.data.begin(), running.connect.data.end());
+  used.append_range(running.connect.data);
   used.push_back(running.peer);
   for (const NodeProbe* probe : running.Probes()) {
-    used.insert(used.end(), probe->needs.begin(), probe->needs.end());
+    used.append_range(probe->needs);
   }
   for (const auto& [name, value] : running.environment) used.push_back(value);
   for (const FileTemplate& file : running.files) {
     if (!UsesPlaceholder(used, file.placeholder)) continue;
-    used.insert(used.end(), file.lines.begin(), file.lines.end());
+    used.append_range(file.lines);
   }
   info.only = description.start.empty();
   info.flags = {"bin"};

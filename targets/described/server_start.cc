@@ -3,9 +3,10 @@
 
 #include <fstream>
 #include <set>
-#include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
+#include "harness/base/split.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/run/faults/call_traps.h"
 #include "harness/run/nodes/localhost_network.h"
@@ -122,7 +123,7 @@ std::string ServerStart::WhyNotReady(const Node& node) const {
   if (why.empty()) return runs ? "\"after_start\" is running." : "";
   if (node.address().starts_with("127.")) return why;
   const std::string advice = LoopbackAdvice(description_, IndexOf(node), ListenersOf(node));
-  return advice.empty() ? why : advice + " " + why;
+  return advice.empty() ? why : Format("{} {}", advice, why);
 }
 
 void ServerStart::ShareSetupValues() {
@@ -216,8 +217,7 @@ Program ServerStart::ProgramOf(const Node& node, const char* field, const Comman
     if (setting.any == "PATH") program.visible.push_back(all[self].at(setting.name));
   }
   for (const auto& [name, value] : child.environment) {
-    std::istringstream folders(name.ends_with("PATH") ? value : "");
-    for (std::string path; std::getline(folders, path, ':');) program.visible.push_back(path);
+    program.visible.append_range(SplitAt(name.ends_with("PATH") ? value : "", ':'));
   }
   return program;
 }

@@ -4,6 +4,8 @@
 
 #include <charconv>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 
 class SharedProgram::Channel : public Conversation {
@@ -100,7 +102,7 @@ bool SharedProgram::Usable() {
 }
 
 void SharedProgram::Send(int64_t client, const std::string& line) {
-  unsent_ += std::to_string(client) + " " + line;
+  unsent_ += Format("{} {}", client, line);
   Exchange();
 }
 
@@ -119,7 +121,8 @@ void SharedProgram::Exchange() {
     int64_t client = 0;
     const char* const rest = std::from_chars(line->data(), line->data() + line->size(), client).ptr;
     if (client < 1 || client > opened_ || *rest != ' ') {
-      return End("wrote a line without the number of a client: " + line->substr(0, kQuotedBytes));
+      return End(
+          Format("wrote a line without the number of a client: {}", line->substr(0, kQuotedBytes)));
     }
     if (count > kMostLinesOfClient * (received_.size() + 1)) return End("answered without end");
     if (received_.contains(client))

@@ -4,10 +4,11 @@
 #include <algorithm>
 #include <fstream>
 #include <set>
-#include <sstream>
 
 #include "harness/base/duration.h"
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
+#include "harness/base/split.h"
 #include "harness/base/user_text.h"
 #include "harness/base/words.h"
 #include "harness/record/logins/secrets.h"
@@ -23,12 +24,9 @@ constexpr const char* kFilesExpected =
 std::vector<std::string> LinesOfTemplate(const DescriptionReader& in,
                                          const std::filesystem::path& path) {
   if (std::error_code none; !is_regular_file(path, none) || !std::ifstream(path)) {
-    in.Fail("\"files\": cannot read the template " + path.string());
+    in.Fail(Format("\"files\": cannot read the template {}", path.string()));
   }
-  std::istringstream file(ReadUserText(path));
-  std::vector<std::string> lines;
-  for (std::string line; std::getline(file, line);) lines.push_back(line);
-  return lines;
+  return SplitLines(ReadUserText(path));
 }
 
 bool NamesFileBelow(const std::filesystem::path& name) {
@@ -65,7 +63,7 @@ void ReadFileTemplates(const DescriptionReader& in, UserDescription* out) {
     if (!DescriptionReader::IsName(name)) in.Expect("files", kFilesExpected, name);
     const FileTemplate file = ReadFileTemplate(in, out->file.parent_path(), name, json);
     if (!taken.emplace(file.in_data, file.name).second) {
-      in.Fail("two of the \"files\" are called " + file.name.string() + ": rename one");
+      in.Fail(Format("two of the \"files\" are called {}: rename one", file.name.string()));
     }
     out->files.push_back(file);
   }
@@ -79,7 +77,7 @@ void ReadCopies(const DescriptionReader& in, UserDescription* out) {
     }
     const std::filesystem::path path = out->file.parent_path() / name;
     if (std::error_code none; !is_regular_file(path, none) || !std::ifstream(path)) {
-      in.Fail("\"copy\": " + path.string() + " is not a readable file");
+      in.Fail(Format("\"copy\": {} is not a readable file", path.string()));
     }
     const auto same = [&](const FileTemplate& file) { return file.in_data && file.name == name; };
     if (std::ranges::any_of(out->files, same)) {
@@ -163,14 +161,13 @@ void RequireStartPlaceholders(const DescriptionReader& in, const UserDescription
                               const std::vector<std::string>& known) {
   for (const FileTemplate& file : description.files) {
     for (size_t i = 0; i < file.lines.size(); ++i) {
-      const std::string where =
-          "line " + std::to_string(i + 1) + " of the template \"" + file.placeholder + "\"";
+      const std::string where = Format("line {} of the template \"{}\"", i + 1, file.placeholder);
       RefuseNearPlaceholders(in, where, file.lines[i], known, true);
       std::vector<std::string> names = PeerPlaceholdersIn(file.lines[i]);
       for (const std::string& name : PlaceholdersIn(file.lines[i])) names.push_back(name);
       for (const std::string& name : names) {
         if (std::ranges::contains(known, name)) continue;
-        in.Fail(UnknownWord("placeholder in " + where, name, known) + "\n  {{" + name +
+        in.Fail(UnknownWord(Format("placeholder in {}", where), name, known) + "\n  {{" + name +
                 "}} is the text {" + name + "}");
       }
     }
@@ -204,7 +201,7 @@ std::string SetupValueIn(const UserDescription& description,
       if (description.from_setup.contains(name)) return name;
       for (const FileTemplate& file : description.files) {
         if (file.placeholder != name || !seen.insert(name).second) continue;
-        open.insert(open.end(), file.lines.begin(), file.lines.end());
+        open.append_range(file.lines);
       }
     }
   }
@@ -227,8 +224,7 @@ Placeholders SetupValuesIn(const UserDescription& description, const ProbeAnswer
     if (description.from_setup.at(name)) AddSecret(value);
   };
   for (const auto& value : answer.values.items()) take(value.key(), PlainText(value.value()));
-  std::istringstream lines(answer.values.is_null() ? answer.output : "");
-  for (std::string line; std::getline(lines, line);) {
+  for (std::string& line : SplitLines(answer.values.is_null() ? answer.output : "")) {
     if (line.ends_with('\r')) line.pop_back();
     const size_t equals = line.find('=');
     if (equals != std::string::npos) take(line.substr(0, equals), line.substr(equals + 1));

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "harness/base/format.h"
 #include "harness/run/nodes/listeners.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/sleep.h"
@@ -24,8 +25,8 @@ bool HasAllPorts(const UserDescription& description, size_t index,
 }
 
 std::string WhyTurnStays(const Node& node) {
-  return "\"start_in_order\" waits for " + node.name() + ", which " + ListenersInWords(node) +
-         ". " + EndOfNewestLog(node);
+  return Format("\"start_in_order\" waits for {}, which {}. {}", node.name(),
+                ListenersInWords(node), EndOfNewestLog(node));
 }
 
 }  // namespace
@@ -49,13 +50,14 @@ asio::awaitable<void> StartOrder::PassTurn(const UserDescription& description, c
   const auto began = steady_clock::now(), never = steady_clock::time_point::max();
   auto due = never, notice = began + kTurnNotice;
   for (auto now = began; now < due; now = steady_clock::now()) {
-    if (*interrupted) throw std::runtime_error("interrupted at the start of " + node.name());
-    if (!node.Running()) throw std::runtime_error("node " + DescribeNode(node));
+    if (*interrupted)
+      throw std::runtime_error(Format("interrupted at the start of {}", node.name()));
+    if (!node.Running()) throw std::runtime_error(Format("node {}", DescribeNode(node)));
     if (const auto listeners = ListenersOf(node); !listeners.empty()) {
       const bool all = HasAllPorts(description, turn_, listeners);
       due = std::min(due, (all ? now : now + kTimeForOtherPorts) + lead);
     } else if (now - began > limit) {
-      throw std::runtime_error("\"start_timeout\" is over, and " + WhyTurnStays(node));
+      throw std::runtime_error(Format("\"start_timeout\" is over, and {}", WhyTurnStays(node)));
     } else if (now > notice) {
       std::fprintf(stderr, "cleave: %s\n", WhyTurnStays(node).c_str());
       notice = never;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/run/nodes/private_files.h"
 
@@ -59,7 +60,7 @@ std::optional<StartScript> ReadStartScript(const JsonReader& file) {
 }
 
 Json WithLaunchers(const StartScript& script, Json file) {
-  const std::string folder = std::string(kRunInView) + "/" + kScriptFolder + "/";
+  const std::string folder = Format("{}/{}/", kRunInView, kScriptFolder);
   file["start"] = Json::array({"bash", folder + "{node}"});
   // With the data, the first start was that by the script.
   if (!script.keeps_data) file["start"].push_back(ParseJson(R"({"first": ["first"]})"));

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/run/faults/membership_action.h"
 
 namespace cleave {
@@ -67,18 +68,18 @@ asio::awaitable<std::string> MaintainEtcd(EtcdGateway etcd, std::string action) 
     request["revision"] = revision;
     request["physical"] = true;  // it answers when the revisions are gone
     co_await etcd.Post("/v3/kv/compaction", DumpJson(request));
-    co_return "up to revision " + revision;
+    co_return Format("up to revision {}", revision);
   }
   if (action == "defragment") {
     co_await etcd.Post("/v3/maintenance/defragment", "{}");
     const Json after = co_await etcd.Status();
-    co_return "from " + before.value("dbSize", "") + " to " + after.value("dbSize", "") + " bytes";
+    co_return Format("from {} to {} bytes", before.value("dbSize", ""), after.value("dbSize", ""));
   }
   const std::string list = co_await etcd.Post("/v3/cluster/member/list", "{}");
   const std::string next = NextEtcdVoter(ParseJson(list), before.at("header").at("member_id"));
   request["targetID"] = next;
   co_await etcd.Post("/v3/maintenance/transfer-leadership", DumpJson(request));
-  co_return "to member " + next;
+  co_return Format("to member {}", next);
 }
 
 }  // namespace cleave

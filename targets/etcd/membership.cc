@@ -1,6 +1,8 @@
 // See membership.h. A member's list has only committed changes, but it may lack the newest ones.
 #include "targets/etcd/membership.h"
 
+#include "harness/base/format.h"
+
 namespace cleave {
 namespace {
 
@@ -29,16 +31,16 @@ asio::awaitable<std::string> EtcdMembership::Leave(EtcdGateway& etcd, std::strin
   Json request;
   request["ID"] = id;
   co_await etcd.Post("/v3/cluster/member/remove", DumpJson(request));
-  co_return "member " + id;
+  co_return Format("member {}", id);
 }
 
 asio::awaitable<std::string> EtcdMembership::Join(EtcdGateway& etcd, std::string peer_url) {
   const std::string id = co_await EtcdMemberId(etcd, peer_url);
-  if (!id.empty() && !old_ids_.contains(id)) co_return "member " + id + " has joined already";
+  if (!id.empty() && !old_ids_.contains(id)) co_return Format("member {} has joined already", id);
   Json request;
   request["peerURLs"].push_back(peer_url);
   const std::string reply = co_await etcd.Post("/v3/cluster/member/add", DumpJson(request));
-  co_return "member " + ParseJson(reply).at("member").value("ID", "");
+  co_return Format("member {}", ParseJson(reply).at("member").value("ID", ""));
 }
 
 }  // namespace cleave

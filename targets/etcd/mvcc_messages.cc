@@ -4,6 +4,7 @@
 #include <cstdlib>
 
 #include "harness/base/base64.h"
+#include "harness/base/format.h"
 #include "harness/base/random.h"
 #include "targets/common/client_parts.h"
 #include "targets/etcd/gateway.h"
@@ -143,7 +144,7 @@ Json EtcdMvccMessages::AnswerOf(const std::string& f, const Json& value, const J
     answer["results"] = std::move(results);
     return answer;
   } catch (const Json::exception& error) {
-    throw StoreError("nonsense", std::string("not what etcd answers: ") + error.what());
+    throw StoreError("nonsense", Format("not what etcd answers: {}", error.what()));
   }
 }
 
@@ -196,7 +197,7 @@ void EtcdMvccMessages::AddMessage(const std::string& line, Followed* followed, J
       message["compacted"] = compacted;
       (*answer)["ended"] = "compacted";
     } else if (result.value("canceled", false)) {
-      (*answer)["ended"] = "canceled: " + result.value("cancel_reason", "");
+      (*answer)["ended"] = Format("canceled: {}", result.value("cancel_reason", ""));
       return;
     } else if (EtcdListIn(result, "events").empty()) {
       message["progress"] = EtcdNumber(result.at("header"), "revision");

@@ -2,6 +2,7 @@
 #include <cstdlib>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "targets/connect/login_words.h"
@@ -43,10 +44,11 @@ std::string WithEtcdAdvice(const StoreError& error, const StoreUrl& url) {
            "common name: use one without, and a password";
   }
   if (error.symbol == "login-needed" || (error.symbol == "not-allowed" && url.user.empty())) {
-    return text + "; give a user and a password";
+    return Format("{}; give a user and a password", text);
   }
-  if (error.symbol == "not-allowed") return text + "; ?prefix=/KEYS/ names keys that you may use";
-  if (text.contains("HTTP 404")) return text + "; is enable-grpc-gateway on?";
+  if (error.symbol == "not-allowed")
+    return Format("{}; ?prefix=/KEYS/ names keys that you may use", text);
+  if (text.contains("HTTP 404")) return Format("{}; is enable-grpc-gateway on?", text);
   if (error.definite || error.symbol == "timeout") return text;
   return text + (url.scheme == "http" ? "; does the server need TLS (https://)?"
                                       : "; does the server need another client certificate?");
@@ -54,7 +56,7 @@ std::string WithEtcdAdvice(const StoreError& error, const StoreUrl& url) {
 
 /// The value of a gauge in Prometheus' text format; 0 if it is missing.
 int64_t EtcdGauge(const std::string& metrics, const std::string& name) {
-  const size_t line = metrics.find("\n" + name + " ");
+  const size_t line = metrics.find(Format("\n{} ", name));
   if (line == std::string::npos) return 0;
   return static_cast<int64_t>(std::strtod(metrics.c_str() + line + name.size() + 2, nullptr));
 }
@@ -124,7 +126,7 @@ class RunningEtcd : public RunningStore {
     }
     if (version_.empty()) peers = {"its peer URL"};  // No member has told it yet.
     if (peers.empty()) return {};
-    return {"ask each member for a hash of all its data at " + Join(peers)};
+    return {Format("ask each member for a hash of all its data at {}", Join(peers))};
   }
 
  private:
@@ -149,7 +151,7 @@ class RunningEtcd : public RunningStore {
     if (guessed && !url.user.empty()) throw std::runtime_error(WhySchemeIsNeeded("http"));
     const TlsContext tls = url.scheme == "https" ? MakeTlsContext(files) : nullptr;
     logins_.push_back(std::make_shared<EtcdLogin>(EtcdLogin{tls, url.user, url.password, ""}));
-    prefix_ = urls_[0].Parameter("prefix") + options_.scope + "/";
+    prefix_ = Format("{}{}/", urls_[0].Parameter("prefix"), options_.scope);
   }
 
   asio::awaitable<void> Greet(size_t server) override {
@@ -198,9 +200,10 @@ class RunningEtcd : public RunningStore {
     for (const Json& error : status.value("errors", Json::array())) {
       const std::string text = error.is_string() ? error.get<std::string>() : "";
       if (!text.contains("alarm:")) continue;
-      throw StoreRefused("it has raised an alarm (" +
-                         text.substr(0, text.find_last_not_of(' ') + 1) +
-                         ")\n  remove its cause, and run `etcdctl alarm disarm`");
+      throw StoreRefused(
+          Format("it has raised an alarm ({})\n"
+                 "  remove its cause, and run `etcdctl alarm disarm`",
+                 text.substr(0, text.find_last_not_of(' ') + 1)));
     }
   }
 
@@ -228,7 +231,7 @@ class RunningEtcd : public RunningStore {
     const std::string remedy = "let this machine read etcd's /metrics";
     if (room.limit == 0 && room.used > 0 && room.used < kUsualQuota) {
       findings_.LeaveOpen(hidden, {"etcd has its usual quota of 2 GiB",
-                                   "with a lower one, a run could " + room.harm, remedy});
+                                   Format("with a lower one, a run could {}", room.harm), remedy});
       room.limit = kUsualQuota;
     }
     const bool known = room.limit != 0 && room.used > 0;
@@ -274,7 +277,7 @@ class RunningEtcd : public RunningStore {
   }
 
   std::string SearchedWords() const override {
-    return "keys that begin with " + urls_[0].Parameter("prefix") + "cleave_";
+    return Format("keys that begin with {}cleave_", urls_[0].Parameter("prefix"));
   }
 
   asio::awaitable<void> Furnish() override {
@@ -309,7 +312,7 @@ class RunningEtcd : public RunningStore {
     co_return deleted == 0;
   }
 
-  std::string ScopeWords() const override { return "the keys that begin with " + prefix_; }
+  std::string ScopeWords() const override { return Format("the keys that begin with {}", prefix_); }
 
   EtcdGateway GatewayOf(size_t server) const {
     return EtcdGateway(urls_[server].host, urls_[server].port, std::nullopt, logins_[server]);

@@ -1,6 +1,7 @@
 // See harm.h.
 #include "targets/mariadb/harm.h"
 
+#include "harness/base/format.h"
 #include "targets/sql/questions.h"
 
 namespace cleave {
@@ -12,11 +13,11 @@ constexpr const char* kSeesAllTables =
     "AND REPLACE(grantee, '''', '') = CURRENT_USER()";
 
 asio::awaitable<SafetyAnswer> HasTablesOfEngine(SqlConnection& connection, std::string engine) {
-  const std::string query =
+  const std::string query = Format(
       "SELECT CONCAT(table_schema, '.', table_name) FROM information_schema.tables WHERE "
-      "table_schema NOT IN ('information_schema', 'performance_schema', 'mysql', 'sys') AND "
-      "engine = '" +
-      engine + "' LIMIT 3";
+      "table_schema NOT IN ('information_schema', 'performance_schema', 'mysql', 'sys') AND engine "
+      "= '{}' LIMIT 3",
+      engine);
   const SqlReply tables = co_await AskServer(connection, query);
   co_return tables.HasNames();
 }
@@ -26,7 +27,7 @@ asio::awaitable<std::string> DoubtAboutMariadb(SqlConnection& connection, Upset 
   if (upset == Upset::kCrash) {
     const SafetyAnswer myisam = co_await HasTablesOfEngine(connection, "MyISAM");
     if (myisam.kind() == SafetyAnswer::Kind::kYes) {
-      co_return "a crash can damage MyISAM tables, such as " + myisam.why();
+      co_return Format("a crash can damage MyISAM tables, such as {}", myisam.why());
     }
     const SqlReply flush =
         co_await AskServer(connection, "SELECT @@innodb_flush_log_at_trx_commit");
@@ -47,7 +48,7 @@ asio::awaitable<StoreHarm> HarmOfEndToMariadb(SqlConnection& connection, Upset u
   harm.answer = co_await HasTablesOfEngine(connection, "MEMORY");
   if (harm.answer.kind() == SafetyAnswer::Kind::kYes) {
     harm.answer =
-        SafetyAnswer::Yes("a restart empties MEMORY tables, such as " + harm.answer.why());
+        SafetyAnswer::Yes(Format("a restart empties MEMORY tables, such as {}", harm.answer.why()));
     harm.remedy = "use ALTER TABLE … ENGINE = InnoDB, which blocks writes while it copies";
   }
   if (harm.answer.kind() != SafetyAnswer::Kind::kNo) co_return harm;

@@ -5,6 +5,7 @@
 #include <fstream>
 #include <utility>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "targets/mariadb/option_files.h"
 
@@ -67,7 +68,7 @@ MariadbLogin ReadMariadbLogin(StoreUrl& url) {
   url.password = options["password"];
   for (const char* name : {"ssl-ca", "ssl-cert", "ssl-key", "ssl-crl"}) {
     if (options[name].empty() || std::ifstream(options[name])) continue;
-    throw std::runtime_error("cannot read the certificate or key " + options[name]);
+    throw std::runtime_error(Format("cannot read the certificate or key {}", options[name]));
   }
   const MariadbLogin::Tls tls = TlsOfOptions(options);
   if (tls == MariadbLogin::Tls::kVerifyCa && (options["ssl-ca"] + options["ssl-capath"]).empty()) {

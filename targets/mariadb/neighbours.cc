@@ -3,6 +3,7 @@
 // https://mariadb.com/kb/en/replication-filters
 #include "targets/mariadb/neighbours.h"
 
+#include "harness/base/format.h"
 #include "targets/mariadb/login_pace.h"
 #include "targets/sql/client.h"
 #include "targets/sql/questions.h"
@@ -34,8 +35,10 @@ asio::awaitable<void> RefuseHourlyLimits(SqlConnection& connection, StoreFinding
                                  "a run could use them up, and then not drop its tables"})) {
     co_return;
   }
-  throw StoreRefused("a run could use up the account's " + limited.why() +
-                     ", and then not drop its tables\n  use an account without this limit");
+  throw StoreRefused(
+      Format("a run could use up the account's {}, and then not drop its tables\n"
+             "  use an account without this limit",
+             limited.why()));
 }
 
 asio::awaitable<void> InspectGalera(SqlConnection& connection, const TargetOptions& options,
@@ -50,8 +53,9 @@ asio::awaitable<void> InspectGalera(SqlConnection& connection, const TargetOptio
         "with wsrep_OSU_method = RSU, the other members would get rows of tables that they lack, "
         "and leave the cluster\n  set it to TOI");
   }
-  findings->Notice(std::string("hold up all writes of the Galera cluster while it creates") +
-                   (options.interface == "rows" ? ", alters" : "") + " or drops a table");
+  findings->Notice(
+      Format("hold up all writes of the Galera cluster while it creates{} or drops a table",
+             options.interface == "rows" ? ", alters" : ""));
 }
 
 /// Whether binlog-do-db names the session's database and leaves out new ones. Yes has its name.
@@ -65,7 +69,7 @@ asio::awaitable<SafetyAnswer> LogsOnlyNamedDatabases(SqlConnection& connection) 
   const SqlReply session = co_await AskServer(connection, "SELECT COALESCE(DATABASE(), '')");
   const std::optional<std::string> database = session.Value();
   if (!database) co_return session.CannotTell();
-  const bool named = ("," + *only + ",").contains("," + *database + ",");
+  const bool named = (Format(",{},", *only)).contains(Format(",{},", *database));
   co_return named ? SafetyAnswer::Yes(*database) : SafetyAnswer::No();
 }
 
@@ -99,8 +103,8 @@ asio::awaitable<bool> InspectMariadb(SqlConnection& connection, const TargetOpti
     check.remedy = co_await GrantToSeeReplication(connection);
   }
   if (!findings->Holds(filtered, check)) co_return true;
-  findings->Notice("put the tables into " + filtered.why() +
-                   ", because binlog-do-db logs no new schema");
+  findings->Notice(
+      Format("put the tables into {}, because binlog-do-db logs no new schema", filtered.why()));
   co_return false;
 }
 
@@ -117,14 +121,14 @@ asio::awaitable<int64_t> InterruptedLoginLimit(SqlConnection& connection,
     findings->LeaveOpen(reply.CannotTell(), {"max_connect_errors is lower than usual", risk});
     co_return LoginPace::kUsualLimit;
   }
-  const std::string setting = "max_connect_errors = " + std::to_string(*limit);
+  const std::string setting = Format("max_connect_errors = {}", *limit);
   if (options.empty) {
     findings->LeaveOpen(SafetyAnswer::CannotTell("Cleave cannot count the logins of your client"),
-                        {"interrupted logins stay below " + setting, risk,
+                        {Format("interrupted logins stay below {}", setting), risk,
                          "raise max_connect_errors, or inject no faults"});
   } else if (*limit < LoginPace::kUsualLimit) {
-    findings->Notice("pause for long after interrupted logins, because with " + setting + " " +
-                     risk);
+    findings->Notice(
+        Format("pause for long after interrupted logins, because with {} {}", setting, risk));
   }
   co_return *limit;
 }
@@ -134,9 +138,8 @@ asio::awaitable<std::string> GrantToSeeReplication(SqlConnection& connection) {
   std::string account = reply.Value().value_or("USER@HOST");
   if (const size_t at = account.rfind('@'); at != std::string::npos) account.replace(at, 1, "'@'");
   const bool mariadb = reply.Value(1).value_or("").contains("MariaDB");
-  co_return std::string("GRANT ") +
-      (mariadb ? "BINLOG MONITOR, SLAVE MONITOR" : "REPLICATION CLIENT") + " ON *.* TO '" +
-      account + "'";
+  co_return Format("GRANT {} ON *.* TO '{}'",
+                   mariadb ? "BINLOG MONITOR, SLAVE MONITOR" : "REPLICATION CLIENT", account);
 }
 
 asio::awaitable<ConnectionRoom> MariadbConnectionsLeft(SqlConnection& connection) {

@@ -11,6 +11,7 @@
 #include <sstream>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/user_text.h"
 
 namespace cleave {
@@ -65,16 +66,17 @@ void ReadOptionLine(const std::string& line, MariadbOptions* group) {
   CutOptionPrefix(&name, {"enable-"});
   const bool place = name == "host" || name == "port" || name == "database";
   if (!place && !std::ranges::contains(MariadbLoginOptions(), name)) {
-    if (loose || kHarmlessOptions.contains(" " + name + " ")) return;
+    if (loose || kHarmlessOptions.contains(Format(" {} ", name))) return;
     // A word on a line of its own may be a password.
-    throw std::runtime_error("Cleave cannot honour " + (has_value ? name : "this option"));
+    throw std::runtime_error(Format("Cleave cannot honour {}", has_value ? name : "this option"));
   }
   if (!has_value && name == "password") return;  // which asks for a prompt
   std::string value = off ? "0" : "1";
   if (has_value) value = OptionValue(WithoutBlanks(line.substr(end + 1)));
-  if (value.empty() && name.starts_with("ssl")) throw std::runtime_error(name + " is empty");
+  if (value.empty() && name.starts_with("ssl"))
+    throw std::runtime_error(Format("{} is empty", name));
   if (group->emplace(name, value).first->second == value) return;
-  throw std::runtime_error(name + " has two values");
+  throw std::runtime_error(Format("{} has two values", name));
 }
 
 bool IsGroupOfClients(const std::string& group) {
@@ -97,8 +99,7 @@ struct OptionFileReader {
       try {
         ReadLine(WithoutBlanks(line), depth, &group, &of_group);
       } catch (const std::runtime_error& error) {
-        throw std::runtime_error(file.string() + ", line " + std::to_string(number) + ": " +
-                                 error.what());
+        throw std::runtime_error(Format("{}, line {}: {}", file.string(), number, error.what()));
       }
     }
   }
@@ -171,7 +172,7 @@ MariadbOptions ReadOptionFiles(const StoreUrl& url) {
     reader.own_groups = reader.other_groups = 0;
     reader.Read(file);
     if (reader.own_groups > 0 || reader.other_groups == 0) return;
-    throw std::runtime_error(file + " has no group [client]");
+    throw std::runtime_error(Format("{} has no group [client]", file));
   };
   const auto below = [&](const char* variable, const char* name) {
     const std::filesystem::path folder = EnvironmentVariable(variable);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "harness/base/format.h"
 #include "targets/mariadb/neighbours.h"
 #include "targets/sql/questions.h"
 
@@ -89,8 +90,8 @@ SafetyAnswer IsReplicaByGtids(const std::string& executed, const std::vector<std
     if (!is_own) other = uuid;
   }
   if (other.empty()) return has_own ? SafetyAnswer::No() : SafetyAnswer::CannotTell("");
-  if (has_own) return SafetyAnswer::CannotTell("it also has GTIDs of the server " + other);
-  return SafetyAnswer::Yes("all its GTIDs are those of other servers, such as " + other);
+  if (has_own) return SafetyAnswer::CannotTell(Format("it also has GTIDs of the server {}", other));
+  return SafetyAnswer::Yes(Format("all its GTIDs are those of other servers, such as {}", other));
 }
 
 asio::awaitable<void> RefuseWritableReplica(SqlConnection& connection, StoreFindings* findings) {
@@ -111,22 +112,25 @@ asio::awaitable<void> RefuseWritableReplica(SqlConnection& connection, StoreFind
         const std::string grant = co_await GrantToSeeReplication(connection);
         co_return findings->Refuse(
             Hazard::kReplica,
-            "it looks like a replica without read_only (" + replica.why() +
-                "), and writes could stop its replication",
-            "a primary that was restored from a dump looks the same; to settle it: " + grant);
+            Format("it looks like a replica without read_only ({}), and writes could stop its "
+                   "replication",
+                   replica.why()),
+            Format("a primary that was restored from a dump looks the same; to settle it: {}",
+                   grant));
       }
     } else {
       if (by_gtids && !by_gtids->why().empty()) {
-        replica = SafetyAnswer::CannotTell(by_gtids->why() + ". " + replica.why());
+        replica = SafetyAnswer::CannotTell(Format("{}. {}", by_gtids->why(), replica.why()));
       }
       check.remedy = co_await GrantToSeeReplication(connection);
     }
   }
   if (!findings->Holds(replica, check)) co_return;
-  findings->Refuse(Hazard::kReplica,
-                   "it is a replica without read_only (" + replica.why() +
-                       "), and writes could stop its replication",
-                   "name its primary instead");
+  findings->Refuse(
+      Hazard::kReplica,
+      Format("it is a replica without read_only ({}), and writes could stop its replication",
+             replica.why()),
+      "name its primary instead");
 }
 
 }  // namespace cleave

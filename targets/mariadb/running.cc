@@ -1,11 +1,12 @@
 // A running MariaDB, MySQL or Galera cluster.
-#include "targets/connect/login_words.h"
 #include "targets/sql/running.h"
 
 #include <strings.h>
 
 #include <utility>
 
+#include "harness/base/format.h"
+#include "targets/connect/login_words.h"
 #include "targets/connect/time_limits.h"
 #include "targets/mariadb/clients.h"
 #include "targets/mariadb/harm.h"
@@ -150,7 +151,7 @@ class RunningMariadb : public RunningSql {
     // If this account cannot tell, the look has told the user.
     const SafetyAnswer replica = co_await AppliesReplication(connection);
     if (replica.kind() != SafetyAnswer::Kind::kYes) co_return;
-    throw StoreError("no-primary", "a server takes writes, but " + replica.why(), true);
+    throw StoreError("no-primary", Format("a server takes writes, but {}", replica.why()), true);
   }
 
   /// Filters of replication judge a statement by the session's database, and a row by its table's.
@@ -205,9 +206,9 @@ class RunningMariadb : public RunningSql {
     const std::string wanted = std::exchange(server.isolation, "");
     const Connection connection = co_await OpenAtPace(server);
     const SqlReply variables = co_await AskServer(*connection, kSessionVariables);
-    findings_.Notice("leave it to the workload's client to set the level " + wanted +
-                     "; its sessions begin with " +
-                     IsolationVariable(variables).Value().value_or("an unknown level"));
+    findings_.Notice(
+        Format("leave it to the workload's client to set the level {}; its sessions begin with {}",
+               wanted, IsolationVariable(variables).Value().value_or("an unknown level")));
   }
 
   asio::awaitable<void> InspectSession(SqlConnection& connection) override {

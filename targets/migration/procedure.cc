@@ -9,8 +9,6 @@
 #include "harness/run/sleep.h"
 #include "targets/migration/progress_log.h"
 
-// g++ 12 miscompiles `a && !co_await b` here. So the result of each such wait has a name.
-
 namespace cleave {
 namespace {
 
@@ -74,12 +72,9 @@ asio::awaitable<void> Procedure::RunSteps() {
     if (AfterLoad(step)) co_await BeginSync();
     const bool restores = description_->recovery && step.name == kLoad;
     if (restores) co_await context_.lose_source();
-    const bool done = co_await Do(step);
-    if (!done) co_return;
+    if (!co_await Do(step)) co_return;
     caught_up = caught_up || step.name == "catch-up";
-    if (!restores) continue;
-    const bool serves = co_await context_.start_destination();
-    if (!serves) {
+    if (restores && !co_await context_.start_destination()) {
       failure_ = "the destination does not serve on the restored data";
       co_return;
     }
@@ -92,10 +87,7 @@ asio::awaitable<void> Procedure::MoveClients() {
   MoveTo(Traffic::Place::kNowhere);
   // Each write has a deadline, so this ends.
   while (context_.traffic->open > 0) co_await Sleep(kTrafficPoll);
-  if (!description_->cutover.command.empty()) {
-    const bool done = co_await Do(description_->cutover);
-    if (!done) co_return;
-  }
+  if (!description_->cutover.command.empty() && !co_await Do(description_->cutover)) co_return;
   co_await EndSync();
   MoveTo(Traffic::Place::kDestination);
 }

@@ -4,6 +4,8 @@
 #include <cctype>
 #include <fstream>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 namespace {
 
@@ -35,7 +37,8 @@ std::string WhyItNeedsSharedFiles(const MigrationDescription& description, size_
   }
   for (const auto& [file, text] : texts) {
     for (const std::string& name : names) {
-      if (NamesVariable(text, name)) return file + " uses " + name + ", a folder of another node";
+      if (NamesVariable(text, name))
+        return Format("{} uses {}, a folder of another node", file, name);
     }
   }
   return "";

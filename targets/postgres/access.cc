@@ -3,6 +3,7 @@
 
 #include <vector>
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 
 namespace cleave {
@@ -13,7 +14,7 @@ void AddPostgresAccess(StoreUrl url, std::map<std::string, std::string>* access)
   options += options.empty() ? "" : " ";
   options += "-c default_transaction_isolation=";
   for (const char c : values.at("ISOLATION")) options += c == ' ' ? "\\ " : std::string(1, c);
-  if (values.contains("SCHEMA")) options += " -c search_path=" + values.at("SCHEMA");
+  if (values.contains("SCHEMA")) options += Format(" -c search_path={}", values.at("SCHEMA"));
   values["URL"] = url.Text();
   values["DATABASE"] = url.path;
   values.emplace("PASSWORD", "");

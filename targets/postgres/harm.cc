@@ -1,6 +1,7 @@
 // See harm.h.
 #include "targets/postgres/harm.h"
 
+#include "harness/base/format.h"
 #include "targets/sql/questions.h"
 
 namespace cleave {
@@ -39,8 +40,8 @@ asio::awaitable<SafetyAnswer> HasUnloggedTables(SqlConnection& connection, Postg
       if (there.kind() == SafetyAnswer::Kind::kYes) co_return there;
       if (there.kind() == SafetyAnswer::Kind::kCannotTell) found = there;
     } catch (const StoreError&) {
-      found = SafetyAnswer::CannotTell("this account cannot look for unlogged tables in the " +
-                                       ("database " + database));
+      found = SafetyAnswer::CannotTell(
+          Format("this account cannot look for unlogged tables in the database {}", database));
     }
   }
   co_return found;
@@ -74,8 +75,8 @@ asio::awaitable<StoreHarm> HarmToPostgres(SqlConnection& connection, PostgresLog
   harm.folder = folder.Value().value_or("");
   harm.answer = co_await HasUnloggedTables(connection, log_in);
   if (harm.answer.kind() == SafetyAnswer::Kind::kYes) {
-    harm.answer =
-        SafetyAnswer::Yes("recovery empties unlogged tables, such as " + harm.answer.why());
+    harm.answer = SafetyAnswer::Yes(
+        Format("recovery empties unlogged tables, such as {}", harm.answer.why()));
     harm.remedy = "use ALTER TABLE … SET LOGGED, which locks the table while it copies it";
   }
   if (harm.answer.kind() != SafetyAnswer::Kind::kNo) co_return harm;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "targets/postgres/standbys.h"
 #include "targets/sql/questions.h"
@@ -105,12 +106,14 @@ asio::awaitable<void> RefuseMissingStandby(SqlConnection& connection, StoreFindi
   if (!findings->Holds(wanted.IsOn(), check) || setting.empty()) co_return;
   const SqlReply senders = co_await AskServer(connection, kWalSenders);
   const auto names = senders.Column(), states = senders.Column(1);
-  check.remedy = "GRANT pg_read_all_stats TO " + wanted.Value(2).value_or("USER");
+  check.remedy = Format("GRANT pg_read_all_stats TO {}", wanted.Value(2).value_or("USER"));
   const SafetyAnswer lacks =
       names && states ? LacksSynchronousStandby(setting, *names, *states) : senders.CannotTell();
   if (!findings->Holds(lacks, check)) co_return;
-  throw StoreRefused("every commit would hang, because a synchronous standby (" + setting +
-                     ") is not connected\n  start the standby first");
+  throw StoreRefused(
+      Format("every commit would hang, because a synchronous standby ({}) is not connected\n"
+             "  start the standby first",
+             setting));
 }
 
 asio::awaitable<PostgresPlaces> PlacesForTables(SqlConnection& connection, std::string schema,
@@ -143,21 +146,24 @@ asio::awaitable<PostgresPlaces> PlacesForTables(SqlConnection& connection, std::
     const SqlReply schemas = co_await AskServer(connection, "SELECT nspname FROM pg_namespace");
     const auto all = schemas.Column();
     const bool exists = !all || std::ranges::contains(*all, schema);
-    std::string why = exists ? "permission denied for schema " + schema
-                             : "the schema " + schema + " does not exist";
+    std::string why = exists ? Format("permission denied for schema {}", schema)
+                             : Format("the schema {} does not exist", schema);
     if (schema.empty()) why = "the search_path has no schema";
     if (writable->empty()) {
-      throw StoreRefused(why + "\n  grant this user CREATE on the database, or on a schema that " +
-                         "?schema=NAME in the URL then names");
+      throw StoreRefused(
+          Format("{}\n"
+                 "  grant this user CREATE on the database, or on a schema that ?schema=NAME in "
+                 "the URL then names",
+                 why));
     }
-    throw StoreRefused(why + "\n  add ?schema=" + writable->front() +
-                       " to the URL; this user may create tables in: " + Join(*writable));
+    throw StoreRefused(Format("{}\n  add ?schema={} to the URL; this user may create tables in: {}",
+                              why, writable->front(), Join(*writable)));
   }
   if (published) {
     findings->Refuse(Hazard::kPublication,
-                     "the publication " + publication.why() + " has all tables of the schema " +
-                         schema + kStopsSubscribers,
-                     "name another schema with ?schema=NAME, or " + std::string(kOtherDatabase));
+                     Format("the publication {} has all tables of the schema {}{}",
+                            publication.why(), schema, kStopsSubscribers),
+                     Format("name another schema with ?schema=NAME, or {}", kOtherDatabase));
   }
   co_return places;
 }
@@ -187,13 +193,13 @@ asio::awaitable<PostgresPlaces> InspectPostgres(SqlConnection& connection, std::
 asio::awaitable<void> RefusePublishedTable(SqlConnection& connection, std::string scope,
                                            StoreFindings* findings) {
   const std::string sql =
-      "SELECT pubname FROM pg_publication_tables WHERE tablename = '" + scope + "_run'";
+      Format("SELECT pubname FROM pg_publication_tables WHERE tablename = '{}_run'", scope);
   const SqlReply reply = co_await AskServer(connection, sql);
   const SafetyAnswer names = reply.HasNames();
   if (!findings->Holds(names, {kWhetherPublished, kRiskOfPublication})) co_return;
   findings->Refuse(Hazard::kPublication,
-                   "no row was written, because new tables join the publication " + names.why() +
-                       kStopsSubscribers,
+                   Format("no row was written, because new tables join the publication {}{}",
+                          names.why(), kStopsSubscribers),
                    kOtherDatabase);
 }
 

@@ -2,6 +2,7 @@
 #include "targets/sql/running.h"
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/record/logins/secrets.h"
 #include "targets/postgres/access.h"
 #include "targets/postgres/clients.h"
@@ -120,8 +121,10 @@ class RunningPostgres : public RunningSql {
       connection = co_await PostgresConnection::Open(server);
     } catch (const StoreError& error) {
       if (!std::string(error.what()).contains("startup parameter")) throw;
-      throw StoreRefused("the workload's client could not set its schema: " +
-                         std::string(error.what()) + "\n  connect to the server itself");
+      throw StoreRefused(
+          Format("the workload's client could not set its schema: {}\n"
+                 "  connect to the server itself",
+                 error.what()));
     }
     // Only SHOW works on a standby whose transactions would be serializable.
     const SqlReply path = co_await AskServer(*connection, "SHOW search_path");
@@ -140,7 +143,7 @@ class RunningPostgres : public RunningSql {
     } else if (findings_.Holds(
                    LacksSetting("role", postgres.AskedUser(), role),
                    {"sessions have the role of the login", "they may have more rights"})) {
-      findings_.Notice("work as the role " + role.Value().value_or(""));
+      findings_.Notice(Format("work as the role {}", role.Value().value_or("")));
     }
     if (asked.contains("search_path") && OwnParameter("schema").empty()) {
       const SqlReply path = co_await AskServer(connection, "SHOW search_path");

@@ -1,5 +1,6 @@
 // The actions of Redis and Valkey, from the guides "Persistence" and "High availability". Each
 // command only begins its work, so the server is asked until it is done.
+#include "harness/base/format.h"
 #include "targets/connect/time_limits.h"
 #include "targets/redis/redis_target.h"
 #include "targets/redis/sentinel.h"
@@ -21,7 +22,7 @@ asio::awaitable<std::string> FailOverRedis(std::string address, std::chrono::mil
     RedisConnection old(before.address, before.port);  // its new role closes all connections
     co_await old.Open(limit);
     const RedisRole role = co_await AskForRole(old, limit);
-    if (role.connected) co_return "from " + before.address + " to " + role.follows.address;
+    if (role.connected) co_return Format("from {} to {}", before.address, role.follows.address);
   }
 }
 
@@ -49,13 +50,13 @@ asio::awaitable<std::string> SwapRedisRoles(std::string address, std::chrono::mi
   RedisConnection server(master.address, kRedisPort);
   co_await server.Open(limit);
   const RedisRole role = co_await AskForRole(server, limit);
-  if (role.replicas == 0) throw std::runtime_error(master.address + " has no replica");
+  if (role.replicas == 0) throw std::runtime_error(Format("{} has no replica", master.address));
   const RedisCommand there = {"FAILOVER", "TIMEOUT", "1000"};
   const RedisCommand back = {"FAILOVER", "TO",  master.address, std::to_string(kRedisPort),
                              "TIMEOUT",  "1000"};
   const std::string other = co_await HandOverRedis(master.address, there, limit);
   co_await HandOverRedis(other, back, limit);
-  co_return "from " + master.address + " to " + other + " and back";
+  co_return Format("from {} to {} and back", master.address, other);
 }
 
 asio::awaitable<std::string> SaveRedis(std::string address, bool log,
@@ -70,7 +71,7 @@ asio::awaitable<std::string> SaveRedis(std::string address, bool log,
     if (log ? has("aof_rewrite_in_progress:0") && has("aof_rewrite_scheduled:0")
             : has("rdb_bgsave_in_progress:0")) {
       if (has(log ? "aof_last_bgrewrite_status:ok" : "rdb_last_bgsave_status:ok")) co_return "";
-      throw std::runtime_error(begin[0] + " ended with an error: see redis.log");
+      throw std::runtime_error(Format("{} ended with an error: see redis.log", begin[0]));
     }
     co_await SpareTheStore(kRedisChorePoll);
   }

@@ -3,6 +3,7 @@
 #include <cstdlib>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "targets/common/served_by.h"
 #include "targets/connect/login_words.h"
 #include "targets/connect/running_store.h"
@@ -27,7 +28,7 @@ struct RedisFacts {
   bool refused = false;
 
   std::optional<std::string> Text(const std::string& name) const {
-    const size_t line = lines.find("\n" + name + ":"), value = line + name.size() + 2;
+    const size_t line = lines.find(Format("\n{}:", name)), value = line + name.size() + 2;
     if (line == std::string::npos) return std::nullopt;
     return lines.substr(value, lines.find('\r', value) - value);
   }
@@ -49,13 +50,13 @@ asio::awaitable<RedisFacts> AskForFacts(RedisConnection& connection, const char*
     const RedisReply reply = co_await TellRedis(connection, command, words...);
     facts.lines = reply.text;
     for (size_t i = 0; i + 1 < reply.elements.size(); i += 2) {
-      facts.lines += "\r\n" + reply.elements[i].text + ":" + reply.elements[i + 1].text;
+      facts.lines += Format("\r\n{}:{}", reply.elements[i].text, reply.elements[i + 1].text);
     }
-    facts.why = std::string("the answer to ") + command + " does not say it";
+    facts.why = Format("the answer to {} does not say it", command);
   } catch (const StoreError& error) {
     if (error.symbol != "not-allowed" && error.symbol != "redis-error") throw;
     facts.refused = true;
-    facts.why = std::string(command) + " is refused (" + error.what() + ")";
+    facts.why = Format("{} is refused ({})", command, error.what());
   }
   co_return facts;
 }
@@ -157,7 +158,7 @@ class RunningRedis : public RunningStore {
     }
     const auto either = [&url](const char* of_cli, const char* of_python) {
       if (url.parameters.contains(of_cli) && url.parameters.contains(of_python)) {
-        throw std::runtime_error(std::string("the URL has more than one ") + of_cli);
+        throw std::runtime_error(Format("the URL has more than one {}", of_cli));
       }
       return url.Parameter(url.parameters.contains(of_cli) ? of_cli : of_python);
     };
@@ -171,7 +172,7 @@ class RunningRedis : public RunningStore {
       throw std::runtime_error("certificates need rediss://");
     }
     tls_.push_back(tls ? MakeTlsContext(files) : nullptr);
-    prefix_ = urls_[0].Parameter("prefix") + options_.scope + "/";
+    prefix_ = Format("{}{}/", urls_[0].Parameter("prefix"), options_.scope);
   }
 
   asio::awaitable<Connection> LogIn(size_t server) {
@@ -190,7 +191,7 @@ class RunningRedis : public RunningStore {
   /// "" if INFO was answered: other servers of this protocol, such as Kvrocks, say less in it.
   std::string AllowInfo(const RedisFacts& info) const {
     if (!info.refused) return "";
-    return "ACL SETUSER " + (urls_[0].user.empty() ? "default" : urls_[0].user) + " +info";
+    return Format("ACL SETUSER {} +info", urls_[0].user.empty() ? "default" : urls_[0].user);
   }
 
   /// A proxy may tell no role. It then counts as a master, and the question stays open.
@@ -233,12 +234,14 @@ class RunningRedis : public RunningStore {
       co_return co_await RequireTestable(*connection);
     } catch (const StoreError& error) {
       const std::string text = error.what();
-      if (text.starts_with("NOAUTH")) throw std::runtime_error(text + " Give a password.");
+      if (text.starts_with("NOAUTH")) throw std::runtime_error(Format("{} Give a password.", text));
       const bool refused = text.starts_with("WRONGPASS") || text.starts_with("ERR AUTH");
       if (refused && urls_[server].user.empty()) {
-        throw std::runtime_error(text +
-                                 "\n  in redis://WORD@host the word is the password; a user "
-                                 "without one is redis://USER:@host");
+        throw std::runtime_error(
+            Format("{}\n"
+                   "  in redis://WORD@host the word is the password; a user without one is "
+                   "redis://USER:@host",
+                   text));
       }
       if (error.symbol != "connection-closed" && error.symbol != "connection-reset") throw;
       hang_up = text;
@@ -314,7 +317,7 @@ class RunningRedis : public RunningStore {
     if (findings_.Holds(
             events ? SafetyAnswer::Of(!events->empty()) : config.CannotTell(),
             {"keyspace notifications are on", "subscribers would hear of the run's keys"})) {
-      findings_.Notice("cause keyspace notifications (" + events.value_or("") + ")");
+      findings_.Notice(Format("cause keyspace notifications ({})", events.value_or("")));
     }
   }
 
@@ -453,11 +456,11 @@ class RunningRedis : public RunningStore {
   }
 
   std::string SearchedWords() const override {
-    return "keys that begin with " + urls_[0].Parameter("prefix") + "cleave_";
+    return Format("keys that begin with {}cleave_", urls_[0].Parameter("prefix"));
   }
-  std::string ScopeWords() const override { return "the keys that begin with " + prefix_; }
+  std::string ScopeWords() const override { return Format("the keys that begin with {}", prefix_); }
   /// The user's part of the prefix may have special characters.
-  std::string Pattern() const { return "*" + options_.scope + "/*"; }
+  std::string Pattern() const { return Format("*{}/*", options_.scope); }
 
   std::vector<TlsContext> tls_;
   std::string prefix_;

@@ -3,6 +3,7 @@
 
 #include <re2/re2.h>
 
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 #include "harness/base/words.h"
 #include "targets/common/programs.h"
@@ -52,7 +53,7 @@ void MavenRecipe::RequireBuilt(const std::string& version) const {
   const bool outdated = exists(ReleaseFolder(store, version) / "stamp");
   throw NotInstalled(
       store + " " + version + (outdated ? R"( with the present "maven" and its sources)" : ""),
-      NameForInstall(store, file) + (version == release ? "" : " --release " + version));
+      NameForInstall(store, file) + (version == release ? "" : Format(" --release {}", version)));
 }
 
 void MavenRecipe::ExpireSnapshots(const std::string& version) const {
@@ -70,12 +71,12 @@ std::vector<std::string> MavenRecipe::BuildCommand(const std::string& version) c
                                       Join(Fill(artifacts, values), " "),
                                       LeanOptions(),
                                       std::to_string(jdk)};
-  command.insert(command.end(), sources.begin(), sources.end());
+  command.append_range(sources);
   command.emplace_back("--");
   if (!training) return command;
   command.insert(command.end(), {std::filesystem::read_symlink("/proc/self/exe"), "test", file,
                                  "--nemesis", "none", "--time-limit", "3s"});
-  command.insert(command.end(), training->begin(), training->end());
+  command.append_range(*training);
   return command;
 }
 

@@ -7,6 +7,7 @@
 #include <cstring>
 #include <fstream>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "targets/common/cache.h"
 #include "targets/common/programs.h"
@@ -33,9 +34,10 @@ std::string ReleaseIn(const TargetInfo& target, const std::map<std::string, std:
 
 std::filesystem::path ReleaseFolder(const TargetInfo& target, const std::string& version) {
   if (target.releases.store.empty()) {
-    throw UsageError(
-        "target " + target.name + " has no --release" +
-        (target.file.empty() ? "" : ": " + target.file.string() + " needs \"releases\" for that"));
+    throw UsageError(Format(
+        "target {} has no --release{}", target.name,
+        target.file.empty() ? ""
+                            : Format(": {} needs \"releases\" for that", target.file.string())));
   }
   return ReleaseFolder(target.releases.store, version);
 }
@@ -52,7 +54,7 @@ std::string NameForInstall(const std::string& name, const std::filesystem::path&
 
 std::filesystem::path ReleaseFolder(const std::string& store, const std::string& version) {
   if (!IsReleaseVersion(version)) {
-    throw UsageError("--release takes a version such as 3.4.16, not '" + version + "'");
+    throw UsageError(Format("--release takes a version such as 3.4.16, not '{}'", version));
   }
   const std::filesystem::path releases = CachePath("releases");
   if (releases.empty()) throw std::runtime_error("there is no cache folder: set XDG_CACHE_HOME");
@@ -89,8 +91,9 @@ std::map<std::string, std::string> WithReleaseFolder(const TargetInfo& target,
   if (version.empty()) return flags;
   if (const auto maven = MavenOf(target)) maven->RequireBuilt(version);
   if (ReleaseOrigin(target, version).empty()) {
-    throw NotInstalled(target.releases.store + " " + version,
-                       NameForInstall(target.name, target.file) + " --release " + version);
+    throw NotInstalled(
+        Format("{} {}", target.releases.store, version),
+        Format("{} --release {}", NameForInstall(target.name, target.file), version));
   }
   flags["bin"] = ReleaseFolder(target, version) / "bin";
   return flags;

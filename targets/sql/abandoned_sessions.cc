@@ -7,6 +7,7 @@
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 
+#include "harness/base/format.h"
 #include "harness/run/client.h"
 #include "targets/common/socket_wait.h"
 
@@ -53,9 +54,9 @@ void AbandonedSessions::RequireRoom(const std::string& server) {
 void AbandonedSessions::RequireFewerThanLimit(int64_t hanging) const {
   if (hanging < limit_) return;
   throw StoreError("sessions-hang",
-                   "the server still holds " + std::to_string(hanging) +
-                       " sessions that clients have given up, so Cleave leaves the remaining "
-                       "connections to others",
+                   Format("the server still holds {} sessions that clients have given up, so "
+                          "Cleave leaves the remaining connections to others",
+                          hanging),
                    true);
 }
 

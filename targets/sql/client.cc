@@ -33,14 +33,6 @@ Json SqlElements(const SqlResult& result) {
   return ParseJson("[" + list + "]");
 }
 
-/// Builds the list in a function, because g++ 12 cannot compile initializer lists within co_await.
-template <class... Texts>
-std::vector<std::string> Parameters(Texts... texts) {
-  std::vector<std::string> parameters;
-  (parameters.push_back(std::move(texts)), ...);
-  return parameters;
-}
-
 class SqlClient : public Client, private TransactionalStore {
  public:
   SqlClient(std::string interface, SqlDatabase database)
@@ -94,13 +86,13 @@ class SqlClient : public Client, private TransactionalStore {
   asio::awaitable<Completion> ReadAlone(const char* sql, const Invocation& invocation,
                                         Json (*parse)(const SqlResult&)) {
     const std::string key = StoreKey(interface_, invocation.key);
-    const SqlResult result = co_await RunConfirmed(sql, Parameters(key));
+    const SqlResult result = co_await RunConfirmed(sql, {key});
     co_return Succeeded(parse(result));
   }
   asio::awaitable<Completion> WriteAlone(const char* sql, const Invocation& invocation) {
     const std::string key = StoreKey(interface_, invocation.key);
     committing_ = true;
-    co_await Run(sql, Parameters(key, DumpJson(invocation.value)));
+    co_await Run(sql, {key, DumpJson(invocation.value)});
     co_return Succeeded(nullptr);
   }
 
@@ -123,7 +115,7 @@ class SqlClient : public Client, private TransactionalStore {
     co_await Begin();
     std::string read = sql_.read;
     if (sql_.lock_to_swap) read += " FOR UPDATE";
-    const SqlResult row = co_await Run(read, Parameters(key));
+    const SqlResult row = co_await Run(read, {key});
     Json seen = SqlValue(row);
     if (seen != invocation.value.at(0)) {
       co_await Rollback();
@@ -142,10 +134,10 @@ class SqlClient : public Client, private TransactionalStore {
       const std::string f = op.at(0), key = StoreKey(interface_, op.at(1));
       if (f == "r") {
         const char* sql = interface_ == "append" ? sql_.read_list : sql_.read;
-        const SqlResult result = co_await Run(sql, Parameters(key));
+        const SqlResult result = co_await Run(sql, {key});
         op.at(2) = SqlValue(result);
       } else if (f == "w" || f == "append") {
-        co_await Run(f == "w" ? sql_.write : sql_.append, Parameters(key, DumpJson(op.at(2))));
+        co_await Run(f == "w" ? sql_.write : sql_.append, {key, DumpJson(op.at(2))});
       } else {
         ThrowUnknownFunction(interface_, f);
       }
@@ -175,11 +167,11 @@ class SqlClient : public Client, private TransactionalStore {
 
   asio::awaitable<void> Begin() override { co_await Run(sql_.begin); }
   asio::awaitable<Json> Read(std::string key) override {
-    const SqlResult result = co_await Run(sql_.read, Parameters(std::move(key)));
+    const SqlResult result = co_await Run(sql_.read, {std::move(key)});
     co_return SqlValue(result);
   }
   asio::awaitable<void> Write(std::string key, Json value) override {
-    co_await Run(sql_.write, Parameters(std::move(key), DumpJson(value)));
+    co_await Run(sql_.write, {std::move(key), DumpJson(value)});
   }
   asio::awaitable<void> Commit() override {
     if (!database_.confirmation.empty()) co_await Run("SELECT " + database_.confirmation);

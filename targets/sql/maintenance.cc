@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 
 namespace cleave {
@@ -72,7 +73,7 @@ asio::awaitable<std::string> MaintainSql(SqlConnection& connection, std::string 
   // These statements report a failure in a row: the table, the operation, "error" and the reason.
   for (const auto& row : result.rows) {
     if (row.size() < 4 || (row[2] != "error" && row[2] != "Error")) continue;
-    throw std::runtime_error(row[0].value_or("") + ": " + row[3].value_or(""));
+    throw std::runtime_error(Format("{}: {}", row[0].value_or(""), row[3].value_or("")));
   }
   co_return "";
 }

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <span>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 
 namespace cleave {
@@ -77,7 +78,7 @@ SqlReply SqlReply::Variable(const std::string& name) const {
     if (row.size() != 2) return SqlReply(Rows());
     if (row[0] == name) return SqlReply(Rows(1, {row[1]}));
   }
-  return {"the server has no variable " + name, true};
+  return {Format("the server has no variable {}", name), true};
 }
 
 asio::awaitable<SqlReply> AskServer(SqlConnection& connection, std::string sql) {
@@ -92,7 +93,7 @@ asio::awaitable<SqlReply> AskServer(SqlConnection& connection, std::string sql) 
       co_return SqlReply(text.substr(0, text.find('\n')), !denied);
     }
     if (sql.size() > kQuotedLength) sql = sql.substr(0, kQuotedLength) + "…";
-    throw StoreError(error.symbol, "the check `" + sql + "` failed: " + text, true);
+    throw StoreError(error.symbol, Format("the check `{}` failed: {}", sql, text), true);
   }
 }
 

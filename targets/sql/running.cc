@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "targets/common/client_parts.h"
 #include "targets/common/served_by.h"
@@ -36,14 +37,14 @@ SafetyAnswer RunningSql::LacksSetting(const std::string& name, const std::string
   const std::optional<std::string> value = shown.Value();
   if (!value) return shown.CannotTell();
   if (*value == wanted) return SafetyAnswer::No();
-  return SafetyAnswer::Yes("a session asks for the " + name + " " + wanted + ", and gets " +
-                           *value);
+  return SafetyAnswer::Yes(
+      Format("a session asks for the {} {}, and gets {}", name, wanted, *value));
 }
 
 void RunningSql::RequireSetting(const std::string& name, const std::string& wanted,
                                 const SqlReply& shown) {
   const SafetyAnswer lacks = LacksSetting(name, wanted, shown);
-  if (findings_.Holds(lacks, {"sessions get their " + name, kRiskOfDroppedSetting})) {
+  if (findings_.Holds(lacks, {Format("sessions get their {}", name), kRiskOfDroppedSetting})) {
     throw StoreRefused(lacks.why() + kDroppedByPooler);
   }
 }
@@ -52,7 +53,8 @@ void RunningSql::RequireIsolation(const std::string& wanted, const SqlReply& sho
   const std::string level = shown.Value().value_or("");
   if (RankOfIsolation(level) == RankOfIsolation(wanted)) return;
   if (RankOfIsolation(level) > RankOfIsolation(wanted)) {
-    return findings_.Notice("run at the level " + level + ", which the server gives for " + wanted);
+    return findings_.Notice(
+        Format("run at the level {}, which the server gives for {}", level, wanted));
   }
   const bool known = RankOfIsolation(level) >= 0;
   RequireSetting("isolation level", wanted,
@@ -62,7 +64,8 @@ void RunningSql::RequireIsolation(const std::string& wanted, const SqlReply& sho
 asio::awaitable<bool> RunningSql::TakesWrites(SqlConnection& connection) {
   const SafetyAnswer read_only = co_await IsReadOnly(connection);
   if (read_only.kind() == SafetyAnswer::Kind::kCannotTell) {
-    throw StoreError("no-role", "cannot tell whether the server is read-only: " + read_only.why(),
+    throw StoreError("no-role",
+                     Format("cannot tell whether the server is read-only: {}", read_only.why()),
                      true);
   }
   co_return read_only.kind() == SafetyAnswer::Kind::kNo;
@@ -105,10 +108,12 @@ asio::awaitable<void> RunningSql::OpenForClient(size_t own, SqlLogin login,
   // The look has told the user if the server hides its limits.
   const ConnectionRoom room = co_await ConnectionsLeft(*opened);
   if (room.limited.kind() == SafetyAnswer::Kind::kYes && room.left < ConnectionsToLeave()) {
-    throw StoreError("too-many-connections",
-                     "Cleave leaves the last connections of " + room.limit +
-                         " to others; a lower --concurrency needs fewer",
-                     true);
+    throw StoreError(
+        "too-many-connections",
+        Format(
+            "Cleave leaves the last connections of {} to others; a lower --concurrency needs fewer",
+            room.limit),
+        true);
   }
   connection = InSqlScope(scope_, std::move(opened));
 }
@@ -205,7 +210,7 @@ asio::awaitable<std::shared_ptr<void>> RunningSql::HoldConnection(size_t server)
 }
 
 std::string RunningSql::CreateMark() const {
-  return "CREATE TABLE " + scope_.Table("run") + " (id INT PRIMARY KEY)";
+  return Format("CREATE TABLE {} (id INT PRIMARY KEY)", scope_.Table("run"));
 }
 
 asio::awaitable<void> RunningSql::Claim() {
@@ -214,15 +219,15 @@ asio::awaitable<void> RunningSql::Claim() {
     scope_.own_schema = places_.new_schema;
     if (scope_.own_schema) {
       // MariaDB may permit CREATE without DROP. This finds out before anything exists.
-      co_await primary->Run("DROP TABLE IF EXISTS " + scope_.Table("run"));
-      co_await primary->Run("CREATE SCHEMA " + scope_.name);
+      co_await primary->Run(Format("DROP TABLE IF EXISTS {}", scope_.Table("run")));
+      co_await primary->Run(Format("CREATE SCHEMA {}", scope_.name));
       co_return;
     }
   } catch (const StoreError& error) {
     if (!error.definite || !places_.existing_schema) throw;
     scope_.own_schema = false;
   }
-  co_await primary->Run("DROP TABLE IF EXISTS " + scope_.Table("run"));
+  co_await primary->Run(Format("DROP TABLE IF EXISTS {}", scope_.Table("run")));
   co_await primary->Run(CreateMark());
 }
 
@@ -232,8 +237,8 @@ asio::awaitable<void> RunningSql::Furnish() {
   co_await InspectFirstTable(*primary);
   const std::string owner = scope_.Table("owner");
   const std::vector<std::string> record(1, OwnerRecord(options_.time_limit));
-  co_await primary->Run("CREATE TABLE " + owner + " (id INT PRIMARY KEY, record TEXT)");
-  co_await primary->Run("INSERT INTO " + owner + " VALUES (1, $1)", record);
+  co_await primary->Run(Format("CREATE TABLE {} (id INT PRIMARY KEY, record TEXT)", owner));
+  co_await primary->Run(Format("INSERT INTO {} VALUES (1, $1)", owner), record);
   if (options_.empty) co_return;
   const Connection scoped = InSqlScope(scope_, std::move(primary));
   co_await MakeSqlTables(*scoped, statements_, options_.interface);
@@ -242,7 +247,7 @@ asio::awaitable<void> RunningSql::Furnish() {
 asio::awaitable<bool> RunningSql::SeesScope(size_t server) {
   const Connection connection = co_await LogInToCheck(server);
   try {
-    co_await connection->Run("SELECT id FROM " + scope_.Table("run"));
+    co_await connection->Run(Format("SELECT id FROM {}", scope_.Table("run")));
     co_return true;
   } catch (const StoreError& error) {
     for (const char* absent : {"sqlstate-42P01", "no-such-table", "no-such-database"}) {
@@ -267,35 +272,38 @@ asio::awaitable<int64_t> RunningSql::LeadingTerm(size_t server) {
 asio::awaitable<bool> RunningSql::Remove(size_t server) {
   const Connection primary = co_await ToPrimary(server);
   if (options_.empty && scope_.own_schema) {  // The workload has made what is in it.
-    co_await primary->Run("DROP SCHEMA IF EXISTS " + scope_.name + WithContent());
+    co_await primary->Run(Format("DROP SCHEMA IF EXISTS {}{}", scope_.name, WithContent()));
     co_return true;
   }
   // The workload `sql` numbers its tables. One that refers to another has the shorter name.
-  const SqlResult numbered = co_await primary->Run(
-      "SELECT table_name FROM information_schema.tables WHERE table_name LIKE '" + scope_.name +
-      "_sql_%' ORDER BY LENGTH(table_name)");
+  const SqlResult numbered =
+      co_await primary->Run(Format("SELECT table_name FROM information_schema.tables WHERE "
+                                   "table_name LIKE '{}_sql_%' ORDER BY LENGTH(table_name)",
+                                   scope_.name));
   for (const auto& row : numbered.rows) {
     const std::string name = row.at(0).value_or("").substr(scope_.name.size() + 1);
     if (name.find_first_not_of("_0123456789abcdefghijklmnopqrstuvwxyz") < name.size()) continue;
-    co_await primary->Run("DROP TABLE IF EXISTS " + scope_.Table(name));
+    co_await primary->Run(Format("DROP TABLE IF EXISTS {}", scope_.Table(name)));
   }
-  co_await primary->Run("DROP TABLE IF EXISTS " + scope_.AllTables());
+  co_await primary->Run(Format("DROP TABLE IF EXISTS {}", scope_.AllTables()));
   if (!scope_.own_schema) co_return true;
   // MariaDB would drop whatever somebody has put into the schema.
-  const std::string in_schema = "_schema = '" + scope_.name + "'";
+  const std::string in_schema = Format("_schema = '{}'", scope_.name);
   const SqlReply content = co_await AskServer(
-      *primary, "SELECT table_name FROM information_schema.tables WHERE table" + in_schema +
-                    " UNION SELECT routine_name FROM information_schema.routines WHERE routine" +
-                    in_schema);
+      *primary, Format("SELECT table_name FROM information_schema.tables WHERE table{} UNION "
+                       "SELECT routine_name FROM information_schema.routines WHERE routine{}",
+                       in_schema, in_schema));
   const SafetyAnswer foreign = content.HasNames();
   switch (foreign.kind()) {
     case SafetyAnswer::Kind::kYes:
-      throw StoreError("not-ours", "it holds " + foreign.why() + ", which Cleave did not create");
+      throw StoreError("not-ours",
+                       Format("it holds {}, which Cleave did not create", foreign.why()));
     case SafetyAnswer::Kind::kCannotTell:
-      throw StoreError("not-ours", "it may hold what Cleave did not create: " + foreign.why());
+      throw StoreError("not-ours",
+                       Format("it may hold what Cleave did not create: {}", foreign.why()));
     case SafetyAnswer::Kind::kNo: break;
   }
-  co_await primary->Run("DROP SCHEMA IF EXISTS " + scope_.name);
+  co_await primary->Run(Format("DROP SCHEMA IF EXISTS {}", scope_.name));
   co_return true;
 }
 
@@ -318,10 +326,10 @@ asio::awaitable<bool> RunningSql::ListLeftovers(std::vector<Leftover>* found) {
     Leftover leftover;
     leftover.scope = scope.name;
     leftover.schema = schema;
-    leftover.words = own_schema ? "the schema " + schema
-                                : "the tables " + scope.name + "_… in the schema " + schema;
+    leftover.words = own_schema ? Format("the schema {}", schema)
+                                : Format("the tables {}_… in the schema {}", scope.name, schema);
     const SqlReply owner = co_await AskServer(
-        *primary, "SELECT record FROM " + Quoted(schema) + "." + scope.Table("owner"));
+        *primary, Format("SELECT record FROM {}.{}", Quoted(schema), scope.Table("owner")));
     leftover.owner = owner.Value().value_or("");  // A run without a record counts as alive.
     found->push_back(std::move(leftover));
   }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "targets/sql/rows.h"
 #include "workloads/types/rows.h"
@@ -57,7 +58,7 @@ std::vector<std::string> SqlScope::Tables() const {
   std::vector<std::string> tables = {Table("kv"), Table("elements"), Table("run"), Table("owner")};
   tables.push_back(Table("stamps"));
   for (const RowsTable& table : kRowsTables) {
-    tables.push_back(Table(std::string(table.schema) + "." + table.name));
+    tables.push_back(Table(Format("{}.{}", table.schema, table.name)));
   }
   return tables;
 }
@@ -65,9 +66,10 @@ std::vector<std::string> SqlScope::Tables() const {
 std::string SqlScope::Rewrite(const std::string& sql) const {
   if (sql.starts_with("CREATE SCHEMA") || sql.starts_with("CREATE DATABASE")) return "";
   if (sql == kExistingTables) {
-    return "SELECT REPLACE(REPLACE(table_name, '" + name +
-           "_', ''), '_', '.') FROM information_schema.tables WHERE table_name LIKE '" + name +
-           "%'";
+    return Format(
+        "SELECT REPLACE(REPLACE(table_name, '{}_', ''), '_', '.') FROM information_schema.tables "
+        "WHERE table_name LIKE '{}%'",
+        name, name);
   }
   std::string scoped;
   for (size_t at = 0, end = 0; at < sql.size(); at = end) {
@@ -75,7 +77,8 @@ std::string SqlScope::Rewrite(const std::string& sql) const {
     scoped += ScopedWord(*this, sql.substr(at, end - at));
   }
   for (const char* verb : {"CREATE ", "ALTER ", "DROP ", "INSERT ", "UPDATE ", "DELETE "}) {
-    if (sql.starts_with(verb) && scoped == sql) throw std::logic_error("unknown table: " + sql);
+    if (sql.starts_with(verb) && scoped == sql)
+      throw std::logic_error(Format("unknown table: {}", sql));
   }
   return scoped;
 }

@@ -1,6 +1,7 @@
 // See role_address.h.
 #include "targets/stack/role_address.h"
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/run/sleep.h"
@@ -37,7 +38,7 @@ Placeholders RoleAddress::Values() const {
   std::vector<std::string> addresses;
   for (const Node* node : serving_) {
     const std::string port = part_.target().Access(*node)["PORT"];
-    if (!port.empty()) addresses.push_back(node->address() + ":" + port);
+    if (!port.empty()) addresses.push_back(Format("{}:{}", node->address(), port));
   }
   access["ADDRESSES"] = Join(addresses, ",");
   Placeholders values = {{name_, access["HOSTS"]}};

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
@@ -34,7 +35,7 @@ const std::vector<std::string> kKeysOfTest = {
 
 std::vector<std::string> AllKeys(std::initializer_list<std::vector<std::string>> lists) {
   std::vector<std::string> all;
-  for (const auto& list : lists) all.insert(all.end(), list.begin(), list.end());
+  for (const auto& list : lists) all.append_range(list);
   return all;
 }
 
@@ -55,7 +56,7 @@ void RequireRoleName(const DescriptionReader& in, const std::string& name) {
   if (!RE2::FullMatch(name, kHostName))
     in.Expect("roles", "names of letters, digits, - and _", name);
   if (RE2::FullMatch(name, kTaken))
-    in.Fail("a role cannot be called " + name + ", because that word names nodes");
+    in.Fail(Format("a role cannot be called {}, because that word names nodes", name));
 }
 
 /// Replaces {db.url} by {db_url} in every text.
@@ -76,8 +77,8 @@ void SpellPlaceholders(const DescriptionReader& in, const std::vector<std::strin
     // The braces may repeat a word for each peer, or belong to some other language.
     if (!has_role && (!has_fact || role == "peer" || role == "other")) continue;
     const std::string written = Join({"{", role, ".", fact, "}"}, "");
-    if (!has_role) in.Fail(UnknownWord("role in " + written, role, roles));
-    if (!has_fact) in.Fail(UnknownWord("name in " + written, fact, facts));
+    if (!has_role) in.Fail(UnknownWord(Format("role in {}", written), role, roles));
+    if (!has_fact) in.Fail(UnknownWord(Format("name in {}", written), fact, facts));
     text.replace(text.find(written), written.size(), "{" + PlaceholderOfRole(role, fact) + "}");
   }
   *json = text;
@@ -123,7 +124,7 @@ void ChooseLeadingRole(StackFile* stack) {
 }  // namespace
 
 std::string PlaceholderOfRole(const std::string& role, const std::string& fact) {
-  return WithReplaced(role, '-', '_') + "_" + fact;
+  return Format("{}_{}", WithReplaced(role, '-', '_'), fact);
 }
 
 bool IsStack(const Json& file) {
@@ -171,7 +172,7 @@ StackFile ReadStackFile(const std::filesystem::path& file, const Json& content,
       try {
         stack.commands.emplace_back(DescriptionOfJson(file, own, given));
       } catch (const DescriptionError& error) {
-        throw DescriptionError(std::string(error.what()) + "\n  in the role " + name);
+        throw DescriptionError(Format("{}\n  in the role {}", error.what(), name));
       }
       UserDescription& commands = *stack.commands.back();
       // The schema must be there before a worker looks for it.

@@ -1,6 +1,7 @@
 // See stack_run.h.
 #include "targets/stack/stack_run.h"
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
@@ -36,16 +37,16 @@ class StackRun : public Target, public ReplicaProbe {
     for (size_t i = 0; i < parts_.size(); ++i) {
       const auto& store = stack_->roles[i].store;
       const std::string version = parts_[i].target().Version();
-      if (store && !version.empty()) versions.push_back(store->name + " " + version);
+      if (store && !version.empty()) versions.push_back(Format("{} {}", store->name, version));
     }
-    return versions.empty() ? "" : "with " + Join(versions);
+    return versions.empty() ? "" : Format("with {}", Join(versions));
   }
   Json Description() const override { return stack_->json; }
   TargetTraits Traits() const override { return TraitsOfStack(*stack_, Front().Traits()); }
   std::vector<std::string> Warnings() const override {
     auto warnings = only_clients_ ? only_clients_->Warnings() : std::vector<std::string>();
     for (const Json& text : ListAt(stack_->json, "differences"))
-      warnings.push_back("unlike in Compose, " + text.get<std::string>());
+      warnings.push_back(Format("unlike in Compose, {}", text.get<std::string>()));
     for (const TargetPart& part : parts_) {
       for (std::string& one : part.target().Warnings()) {
         if (!std::ranges::contains(warnings, one)) warnings.push_back(std::move(one));

@@ -5,6 +5,7 @@
 #include <deque>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/generators/generator_parts.h"
@@ -139,7 +140,7 @@ class OwnPhase {
     return std::span(threads_).subspan(team.first, team.size);
   }
   Json KeyOf(const Team& team) const {
-    return options_.keyed ? Json("k" + std::to_string(team.key)) : Json();
+    return options_.keyed ? Json(Format("k{}", team.key)) : Json();
   }
 
   /// Brings a free thread closer to its next operation. Returns whether anything has changed.
@@ -221,13 +222,11 @@ class OwnPhase {
     if (limit > 0 && team.operations >= limit) return;
     const Json key = KeyOf(team);
     const int role = (number - team.first + team.size - shift_ % team.size) % team.size;
-    std::string fields = ",\"slot\":" + std::to_string(number) + ",\"key\":" + DumpJson(key) +
-                         ",\"thread\":" + std::to_string(role) +
-                         ",\"threads\":" + std::to_string(team.size) +
-                         ",\"step\":" + std::to_string(thread.step) +
-                         ",\"final\":" + (before_ != nullptr ? "true" : "false") +
-                         ",\"seed\":" + std::to_string(random_.Next() >> 33) +
-                         ",\"last\":" + std::exchange(thread.last, "null");
+    std::string fields = Format(
+        ",\"slot\":{},\"key\":{},\"thread\":{},\"threads\":{},\"step\":{},\"final\":{},\"seed\":{},"
+        "\"last\":{}",
+        number, DumpJson(key), role, team.size, thread.step, before_ != nullptr ? "true" : "false",
+        random_.Next() >> 33, std::exchange(thread.last, "null"));
     if (thread.step++ == 0 && !options_.functions.empty()) {
       fields += ",\"functions\":" + DumpJson(options_.functions);
     }
@@ -254,7 +253,7 @@ class OwnPhase {
   void RequireFunction(const std::string& f) const {
     const std::vector<std::string>& functions = options_.functions;
     if (functions.empty() || std::ranges::contains(functions, f)) return;
-    program_->Fail("the target's client has no function '" + f + "', only " + Join(functions));
+    program_->Fail(Format("the target's client has no function '{}', only {}", f, Join(functions)));
   }
 
   const std::shared_ptr<WorkloadProgram> program_;

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "checkers/by_key.h"
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/verdict_words.h"
@@ -24,7 +25,7 @@ class OwnFunctionJudge {
     std::string list;
     for (const uint32_t i : operations) list += (list.empty() ? "" : ",") + TextOf(i);
     // The check may know the names of keys that the history hides.
-    const std::string fields = ",\"key\":" + KeyText(key) + ",\"ops\":[" + list + "]";
+    const std::string fields = Format(",\"key\":{},\"ops\":[{}]", KeyText(key), list);
     Json answer = program_.Ask("check", JsonWithoutAliases(fields), options_.timeout);
     if (!answer["anomalies"].is_array()) program_.Reject("one with a list \"anomalies\"");
     for (Json& found : answer["anomalies"]) Add(key, operations, found);
@@ -37,22 +38,23 @@ class OwnFunctionJudge {
   CheckResult Finish() {
     result_.data = {{"keys", keys_}, {"operations", history_.operations().size()}};
     std::vector<std::string> counts;
-    for (const auto& [name, count] : counts_) counts.push_back(name + ": " + Grouped(count));
+    for (const auto& [name, count] : counts_)
+      counts.push_back(Format("{}: {}", name, Grouped(count)));
     result_.reason = Join(counts);
     result_.verdict = counts.empty() ? Verdict::kValid : Verdict::kInvalid;
     std::ranges::stable_sort(result_.anomalies, {}, [](const Anomaly& anomaly) {
       return anomaly.operations.size() - 1;  // the smallest evidence first, and none last
     });
     if (!counts.empty()) return std::move(result_);
-    result_.reason = "no anomaly in " + Grouped(history_.operations().size()) + " operations" +
-                     (keys_ > 1 ? " on " + Grouped(keys_) + " keys" : "");
+    result_.reason = Format("no anomaly in {} operations{}", Grouped(history_.operations().size()),
+                            keys_ > 1 ? Format(" on {} keys", Grouped(keys_)) : "");
     for (const Operation& op : history_.operations()) {
       asked_.erase(history_.FunctionName(op.function));
     }
     if (!asked_.empty()) {
       result_.verdict = Verdict::kUnknown;
-      result_.reason = "the check asks for " + Join({asked_.begin(), asked_.end()}) +
-                       ", and no operation has that name";
+      result_.reason = Format("the check asks for {}, and no operation has that name",
+                              Join({asked_.begin(), asked_.end()}));
     }
     return std::move(result_);
   }
@@ -67,14 +69,13 @@ class OwnFunctionJudge {
     const auto seconds = [](int64_t time) {
       return time == kNoTime ? "null" : DumpJson(static_cast<double>(time) / 1e9);
     };
-    return OperationFields(history_, i) + ",\"id\":" + std::to_string(i) +
-           ",\"key\":" + KeyText(op.key) + ",\"process\":" + std::to_string(op.process) +
-           ",\"node\":" + DumpJson(history_.node_names()[history_.nodes()[i]]) +
-           ",\"call\":" + std::to_string(op.call) +
-           (op.ret == kNever ? "" : ",\"ret\":" + std::to_string(op.ret)) +
-           ",\"start\":" + seconds(history_.times()[i].call) +
-           ",\"end\":" + seconds(history_.times()[i].ret) +
-           ",\"final\":" + (op.final || op.call > final_ ? "true}" : "false}");
+    return Format(
+        "{},\"id\":{},\"key\":{},\"process\":{},\"node\":{},\"call\":{}{},\"start\":{},\"end\":{},"
+        "\"final\":{}",
+        OperationFields(history_, i), i, KeyText(op.key), op.process,
+        DumpJson(history_.node_names()[history_.nodes()[i]]), op.call,
+        op.ret == kNever ? "" : Format(",\"ret\":{}", op.ret), seconds(history_.times()[i].call),
+        seconds(history_.times()[i].ret), op.final || op.call > final_ ? "true}" : "false}");
   }
 
   void Add(KeyId key, std::span<const uint32_t> operations, Json& found) {
@@ -94,7 +95,7 @@ class OwnFunctionJudge {
     if (counts_[name]++ > 0 && result_.anomalies.size() >= options_.max_anomalies) return;
     std::string text = found["text"].is_string() ? WithAliases(found["text"]) : "";
     if (text.empty()) {
-      text = "The workload's check forbids these operations" + OfKey(history_, key) + ".";
+      text = Format("The workload's check forbids these operations{}.", OfKey(history_, key));
     }
     // An anomaly without evidence shows a short history whole.
     if (cited.empty() && operations.size() <= 20) cited = {operations.begin(), operations.end()};
@@ -147,7 +148,7 @@ std::string OperationFields(const History& history, uint32_t operation) {
     const std::string result = history.values().ToText(op.output);
     if (result != error) text += ",\"result\":" + result;  // see MarkAnswer in own_client.cc
   }
-  return error.empty() ? text : text + ",\"error\":" + error;
+  return error.empty() ? text : Format("{},\"error\":{}", text, error);
 }
 
 CheckResult RunOwnCheck(const WorkloadFile& file, const History& history,
@@ -159,8 +160,10 @@ CheckResult RunOwnCheck(const WorkloadFile& file, const History& history,
     if (file.HasCommands()) {
       result = JudgeCommands(history);
     } else if (file.command.argv.empty()) {
-      result.reason = "the run's own code judges it: read " + file.path.string() +
-                      ", and give `cleave check` the option --execute-workload";
+      result.reason = Format(
+          "the run's own code judges it: read {}, and give `cleave check` the option "
+          "--execute-workload",
+          file.path.string());
     } else {
       result = (file.check == WorkloadFile::kModel ? RunOwnModel : RunOwnFunction)(file, history,
                                                                                    options);

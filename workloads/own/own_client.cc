@@ -1,6 +1,7 @@
 // See own_client.h.
 #include "workloads/own/own_client.h"
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/run/clients/client_clocks.h"
@@ -76,7 +77,8 @@ class OwnClient : public Client {
       const Node* const leader = clients_->leaders->Recent(executor, home_);
       // The workload must see a failure, because it may be in the middle of a session.
       served_ = leader == nullptr || leader == node_;
-      if (!served_) co_return Refused("unreachable", "the leader is now " + leader->name());
+      if (!served_)
+        co_return Refused("unreachable", Format("the leader is now {}", leader->name()));
     }
     if (own && !served_) Connect(co_await clients_->leaders->Find(home_));
     Invocation sent = invocation;
@@ -86,7 +88,7 @@ class OwnClient : public Client {
       done = co_await inner_->Invoke(sent);
     } catch (const StoreError& error) {
       const bool ended = error.symbol == "client-ended" && !FirstFault::HasBegun();
-      if (own && ended) Fail("its client ended in " + sent.f + ". " + EndOfLog(Log()));
+      if (own && ended) Fail(Format("its client ended in {}. {}", sent.f, EndOfLog(Log())));
       if (own && error.symbol == "nonsense") Fail("its client's answer is wrong: ", error);
       throw;
     } catch (const EnvironmentError& error) {
@@ -97,7 +99,7 @@ class OwnClient : public Client {
       if (own && clients_->answered) Count(sent.f, false, "timeout", "no answer in time");
       throw;
     } catch (const Json::exception& error) {
-      Fail("the target's client cannot send " + sent.f + " " + DumpJson(sent.value) + ": ", error);
+      Fail(Format("the target's client cannot send {} {}: ", sent.f, DumpJson(sent.value)), error);
     }
     if (own && done.error == "mistake") {
       if (done.text.starts_with('/')) throw WorkloadError(done.text);
@@ -136,13 +138,15 @@ class OwnClient : public Client {
     clients_->answered = clients_->answered || served;
     const bool healthy = clients_->StoreIsWell(error);
     if (failures < 0 || !healthy || ++failures < kHopelessFailures) return;
-    Fail("its client's " + f + " has failed " + std::to_string(failures) +
-         " times without a fault, and has never worked. The last time:\n  " +
-         (text.empty() ? error : text));
+    Fail(
+        Format("its client's {} has failed {} times without a fault, and has never worked. The "
+               "last time:\n"
+               "  {}",
+               f, failures, text.empty() ? error : text));
   }
 
   [[noreturn]] void Fail(const std::string& words) const {
-    throw WorkloadError(clients_->file->path.string() + ": " + words);
+    throw WorkloadError(Format("{}: {}", clients_->file->path.string(), words));
   }
   [[noreturn]] void Fail(const std::string& words, const std::exception& cause) const {
     Fail(words + cause.what());
@@ -164,8 +168,8 @@ asio::awaitable<void> RunOwnSetup(std::shared_ptr<OwnClients> clients, Node* fir
   const CommandResult result = co_await RunCommand(child, kSetupTime);
   if (result.succeeded) co_return;
   const std::string said = result.output.substr(0, result.output.find_last_not_of('\n') + 1);
-  throw WorkloadError(clients->file->path.string() + ": its setup " + result.ending +
-                      (said.empty() ? "" : ":\n" + said));
+  throw WorkloadError(Format("{}: its setup {}{}", clients->file->path.string(), result.ending,
+                             said.empty() ? "" : ":\n" + said));
 }
 
 class RecoveryOfOwnClients : public RunPart {

@@ -4,6 +4,7 @@
 #include <mutex>
 
 #include "checkers/object/outside_model.h"
+#include "harness/base/format.h"
 #include "workloads/own/own_check.h"
 #include "workloads/own/program.h"
 
@@ -95,7 +96,7 @@ class OwnModel : public OutsideModel {
     }
     const std::string name =
         key == kNoKey ? "null" : history_.values().ToText(history_.keys()[key]);
-    const Json answer = program_.Ask("object", ",\"key\":" + name + ",\"ops\":[" + list + "]");
+    const Json answer = program_.Ask("object", Format(",\"key\":{},\"ops\":[{}]", name, list));
     if (!answer.contains("state")) program_.Reject("one with the initial \"state\"");
     Number(answer["state"]);
   }
@@ -138,8 +139,8 @@ class OwnModel : public OutsideModel {
 
   void AskAround(uint32_t state, const ModelOp& op) const {
     const std::vector<uint32_t> kinds = KindsAround(state, op);
-    std::string fields = ",\"state\":" + loaded_->states[state] + ",\"ops\":[";
-    for (const uint32_t kind : kinds) fields += std::to_string(kind) + ",";
+    std::string fields = Format(",\"state\":{},\"ops\":[", loaded_->states[state]);
+    for (const uint32_t kind : kinds) fields += Format("{},", kind);
     fields.back() = ']';
     Json answer = program_.Ask("step", fields, time_);
     const Json& next = answer["next"];

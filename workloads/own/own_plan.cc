@@ -4,6 +4,7 @@
 #include <set>
 
 #include "checkers/promise.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/run/clients/answers.h"
 #include "targets/described/own_workloads.h"
@@ -119,7 +120,8 @@ std::vector<std::vector<std::string>> ChoicesOfOwnWorkload(const TargetInfo& tar
   for (const TargetFlag& setting : file ? file->settings : std::vector<TargetFlag>()) {
     if (setting.values.size() < 2) continue;
     choices.emplace_back();
-    for (const auto& value : setting.values) choices.back().push_back(setting.name + "=" + value);
+    for (const auto& value : setting.values)
+      choices.back().push_back(Format("{}={}", setting.name, value));
   }
   return choices;
 }
@@ -141,32 +143,38 @@ void RequireOwnWorkload(const WorkloadFile& file, const TargetInfo& target,
                         const TestOptions& options) {
   const std::string path = file.path;
   if (!file.has_ops) {
-    throw UsageError(path + " has no `ops`, so it can only judge: cleave check --model " + path);
+    throw UsageError(
+        Format("{} has no `ops`, so it can only judge: cleave check --model {}", path, path));
   }
   if (file.threads > options.concurrency) {
-    throw UsageError(path + " needs --concurrency " + std::to_string(file.threads) + " or more");
+    throw UsageError(Format("{} needs --concurrency {} or more", path, file.threads));
   }
   if (file.HasOwnCheck() && !options.consistency.empty()) {
-    throw UsageError(path + " has its own check, so --consistency would have no effect");
+    throw UsageError(Format("{} has its own check, so --consistency would have no effect", path));
   }
   for (const TargetFlag& flag : target.flags) {
     if (!file.values.contains(flag.name)) continue;
-    throw UsageError(path + " and the target " + target.name + " both have a setting " + flag.name +
-                     ": rename that of the workload");
+    throw UsageError(
+        Format("{} and the target {} both have a setting {}: rename that of the workload", path,
+               target.name, flag.name));
   }
-  if (!target.steps.empty()) throw UsageError("a migration cannot run the workload " + path);
+  if (!target.steps.empty())
+    throw UsageError(Format("a migration cannot run the workload {}", path));
   if (file.has_client) return;
   const std::string interface = DataTypeOfFile(file, target);
   const bool listed =
       OwnWorkloadsOf(target).contains(file.path.stem()) && !HasBuiltInClient(target);
   if (listed && !HasDescribedClient(target)) {
-    throw UsageError(path + " has no Client, and " + target.file.string() + " has no \"client\"");
+    throw UsageError(
+        Format("{} has no Client, and {} has no \"client\"", path, target.file.string()));
   }
   if (OfferOf(target, interface) != nullptr || (listed && file.data_type.empty())) return;
   std::vector<std::string> offered;
   for (const Offer& offer : target.offers) offered.push_back(offer.interface);
-  throw UsageError("target " + target.name + " has no data type " + interface + " for " + path +
-                   ": give the file a Client, or one of these as data_type: " + Join(offered));
+  throw UsageError(
+      Format("target {} has no data type {} for {}: give the file a Client, or one of these as "
+             "data_type: {}",
+             target.name, interface, path, Join(offered)));
 }
 
 Workload WorkloadOfFile(const std::shared_ptr<const WorkloadFile>& file,

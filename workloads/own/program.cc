@@ -7,6 +7,7 @@
 
 #include <csignal>
 
+#include "harness/base/format.h"
 #include "harness/history/value.h"
 
 namespace cleave {
@@ -32,7 +33,7 @@ WorkloadProgram::WorkloadProgram(const WorkloadFile& file) : path_(file.path) {
   try {
     process_.emplace(child);
   } catch (const std::system_error& error) {
-    Fail(std::string(error.what()) + ". Does its first line name a program that exists?");
+    Fail(Format("{}. Does its first line name a program that exists?", error.what()));
   }
   Checked(fcntl(process_->to.get(), F_SETFL, O_NONBLOCK), "fcntl");
   description_ = Ask("describe", ",\"version\":1", kTimeToLoad);
@@ -56,7 +57,7 @@ Json WorkloadProgram::Ask(const char* what, const std::string& fields,
     throw WorkloadError(error_);
   }
   const auto id = answer.find("id");
-  if (id == answer.end() || *id != id_) Reject("one with \"id\":" + std::to_string(id_));
+  if (id == answer.end() || *id != id_) Reject(Format("one with \"id\":{}", id_));
   return answer;
 }
 
@@ -85,9 +86,10 @@ void WorkloadProgram::Exchange(const std::string& request, std::chrono::millisec
       FailAsEnded();  // A child of it keeps the pipe open.
     }
     if (!line && steady_clock::now() > deadline) {
-      Fail("it has not answered \"" + std::string(asked_) + "\" within " +
-           std::to_string(time.count() / 1000) +
-           " s. Does it hang, or does it not flush its output after each line?");
+      Fail(
+          Format("it has not answered \"{}\" within {} s. Does it hang, or does it not flush its "
+                 "output after each line?",
+                 asked_, time.count() / 1000));
     }
   }
   line_ = std::move(*line);
@@ -95,16 +97,18 @@ void WorkloadProgram::Exchange(const std::string& request, std::chrono::millisec
 
 void WorkloadProgram::FailAsEnded() {
   for (int i = 0; i < 100 && process_->Running(); ++i) poll(nullptr, 0, 10);
-  Fail("it " + process_->End() + " before it had answered \"" + asked_ + "\"");
+  Fail(Format("it {} before it had answered \"{}\"", process_->End(), asked_));
 }
 
 void WorkloadProgram::Reject(const std::string& expected) {
-  Fail("its answer to \"" + std::string(asked_) + "\" was " + Shortened(line_) + "\n  It must be " +
-       expected + ": see workloads/own/protocol.md.");
+  Fail(
+      Format("its answer to \"{}\" was {}\n"
+             "  It must be {}: see workloads/own/protocol.md.",
+             asked_, Shortened(line_), expected));
 }
 
 void WorkloadProgram::Fail(const std::string& words) {
-  error_ = path_ + ": " + words;
+  error_ = Format("{}: {}", path_, words);
   throw WorkloadError(error_);
 }
 

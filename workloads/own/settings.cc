@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/record/logins/secrets.h"
 #include "targets/described/description_reader.h"
@@ -27,7 +28,7 @@ void ReadWorkloadSettings(const Json& answer, WorkloadFile* file) {
   for (const TargetFlag& setting : file->settings) {
     if (setting.name == "bin" || setting.name == "release" ||
         file->command.environment.contains(VariableOfSetting(setting.name))) {
-      in.Fail("the name of its setting " + setting.name + " is taken: choose another one");
+      in.Fail(Format("the name of its setting {} is taken: choose another one", setting.name));
     }
     GiveSetting(setting.name, setting.values.front(), file);
   }
@@ -39,7 +40,8 @@ bool ChooseWorkloadSettings(const std::map<std::string, std::string>& given, Wor
     if (!given.contains(setting.name)) continue;
     std::string value = given.at(setting.name);
     if (setting.any.empty() && !std::ranges::contains(setting.values, value)) {
-      throw UsageError(UnknownWord("value of setting " + setting.name, value, setting.values));
+      throw UsageError(
+          UnknownWord(Format("value of setting {}", setting.name), value, setting.values));
     }
     if (setting.any == "PATH" && !value.empty()) value = std::filesystem::absolute(value);
     GiveSetting(setting.name, value, file);

@@ -5,11 +5,12 @@
 
 #include <iostream>
 #include <map>
-#include <sstream>
 
 #include "checkers/checker_names.h"
+#include "harness/base/format.h"
 #include "harness/base/json_reader.h"
 #include "harness/base/read_file.h"
+#include "harness/base/split.h"
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
 #include "harness/record/data_folder.h"
@@ -35,9 +36,11 @@ fs::path FindWorkloadPath(const fs::path& path) {
   if (is_regular_file(file, error) && access(file.c_str(), R_OK) == 0) {
     return fs::canonical(fs::absolute(file).parent_path()) / file.filename();
   }
-  if (exists(file, error)) throw UsageError(path.string() + " is no file that can be read");
-  throw UsageError("there is no file " + path.string() +
-                   (shipped ? " here, or among the examples in " + examples.string() : ""));
+  if (exists(file, error))
+    throw UsageError(Format("{} is no file that can be read", path.string()));
+  throw UsageError(
+      Format("there is no file {}{}", path.string(),
+             shipped ? Format(" here, or among the examples in {}", examples.string()) : ""));
 }
 
 /// Unlike a server, the file is part of the user's own project, so it gets their environment.
@@ -59,8 +62,7 @@ std::map<std::string, std::string> EnvironmentOfWorkload(const std::string& stor
 /// The programs of this name that exist, in the order of the folders.
 std::vector<std::string> InterpretersIn(const std::string& folders, const std::string& name) {
   std::vector<std::string> found;
-  std::istringstream list(folders);
-  for (std::string folder; std::getline(list, folder, ':');) {
+  for (const std::string& folder : SplitAt(folders, ':')) {
     const std::string program = fs::absolute(fs::path(folder) / name);
     if (access(program.c_str(), X_OK) == 0 && !std::ranges::contains(found, program)) {
       found.push_back(program);
@@ -80,15 +82,19 @@ std::vector<std::vector<std::string>> CommandsOfWorkload(const fs::path& file,
   const bool alone = program && !source.contains("cleave_workload");
   if ((type == ".sh" || (alone && source.starts_with("#!"))) &&
       source.substr(0, source.find('\n')).ends_with('\r')) {
-    throw WorkloadError(file.string() + " has the line ends of Windows (CRLF), so it cannot run. " +
-                        "Convert it: sed -i 's/\\r$//' " + file.string());
+    throw WorkloadError(
+        Format("{} has the line ends of Windows (CRLF), so it cannot run. Convert it: sed -i "
+               "'s/\\r$//' {}",
+               file.string(), file.string()));
   }
   if (alone) return {{file}};
   const bool python = type == ".py", node = type == ".js" || type == ".cjs" || type == ".mjs";
   if (!python && !node && program) return {{file}};
   if (!python && !node && type != ".sh") {
-    throw UsageError(file.string() + " cannot be a workload: its name must end in .py, .js or " +
-                     ".sh, or it must be a program, with a line #! and chmod +x");
+    throw UsageError(
+        Format("{} cannot be a workload: its name must end in .py, .js or .sh, or it must be a "
+               "program, with a line #! and chmod +x",
+               file.string()));
   }
   const std::string name = python ? "python3" : node ? "node" : "sh";
   const std::string fetched = store.empty() ? "" : (ProgramsFolder(store) / "bin:").string();
@@ -98,7 +104,8 @@ std::vector<std::vector<std::string>> CommandsOfWorkload(const fs::path& file,
     if (!std::ranges::contains(interpreters, other)) interpreters.push_back(other);
   }
   if (interpreters.empty()) {
-    throw WorkloadError(file.string() + " needs " + name + ", which is not in PATH: install it");
+    throw WorkloadError(
+        Format("{} needs {}, which is not in PATH: install it", file.string(), name));
   }
   const std::string host = TargetsFolder() / "clients/cleave_workload_host";
   std::vector<std::vector<std::string>> commands;
@@ -214,7 +221,7 @@ std::shared_ptr<const WorkloadFile> LoadWorkloadFile(
   // A suite or a search plans the same test many times.
   static std::map<std::string, std::shared_ptr<const WorkloadFile>> loaded;
   const fs::path found = FindWorkloadPath(path);
-  auto& file = loaded[store + ":" + found.string()];
+  auto& file = loaded[Format("{}:{}", store, found.string())];
   if (!file) file = std::make_shared<const WorkloadFile>(AskWorkloadFile(found, store));
   WorkloadFile chosen = *file;
   if (!ChooseWorkloadSettings(given, &chosen)) return file;

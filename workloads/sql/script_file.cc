@@ -1,6 +1,7 @@
 // See script_file.h.
 #include "workloads/sql/script_file.h"
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/user_json.h"
 
@@ -22,15 +23,15 @@ std::vector<predicates::Script> ReadScriptFile(const std::string& path, int thre
     }
     int number = 0;
     for (const Json& json : file["scripts"]) {
-      where = path + ": script " + std::to_string(++number) + ": ";
+      where = Format("{}: script {}: ", path, ++number);
       const predicates::Script script = predicates::ReadScript(json);
       if (std::ssize(script.transactions) > threads) {
-        throw UsageError("it needs --concurrency " + std::to_string(script.transactions.size()));
+        throw UsageError(Format("it needs --concurrency {}", script.transactions.size()));
       }
       scripts.insert(scripts.end(), times.get<size_t>(), script);
     }
   } catch (const std::exception& error) {
-    throw UsageError("--script " + where + error.what());
+    throw UsageError(Format("--script {}{}", where, error.what()));
   }
   return scripts;
 }

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "harness/base/format.h"
 #include "harness/history/convergence.h"
 #include "harness/run/generators/generator_parts.h"
 #include "workloads/built_in.h"
@@ -189,7 +190,7 @@ Workload SqlWithFeatures(const WorkloadOptions& options, predicates::FeatureChoi
   const auto source = std::make_shared<predicates::TableSource>();
   source->timeout = 2 * kSecond;  // A transaction also waits for the turns of others.
   source->table = [options, choice](int number, predicates::Features lacking) {
-    Random random = Random::For(options.seed, "table " + std::to_string(number));
+    Random random = Random::For(options.seed, Format("table {}", number));
     const int64_t cells = options.key_count > 0 ? options.key_count : predicates::kUsualCells;
     return SqlTable{
         .number = number,
@@ -199,7 +200,7 @@ Workload SqlWithFeatures(const WorkloadOptions& options, predicates::FeatureChoi
         .cells = static_cast<int>(std::min<int64_t>(cells, predicates::kMostCellsOfTable))};
   };
   source->transactions = [options](const SqlTable& table) {
-    Random random = Random::For(options.seed, "transactions " + std::to_string(table.number));
+    Random random = Random::For(options.seed, Format("transactions {}", table.number));
     return DrawTransactions(table, options, random);
   };
   const int64_t lag = options.reads_may_lag ? std::max(kLongestLag, options.recovery_time) : 0;

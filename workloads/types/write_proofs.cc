@@ -1,6 +1,7 @@
 // See write_proofs.h.
 #include "workloads/types/write_proofs.h"
 
+#include "harness/base/format.h"
 #include "workloads/types/sql/statements.h"
 #include "workloads/types/value_views.h"
 
@@ -16,10 +17,10 @@ Json AnotherIdentifier(const Json&) { return nullptr; }
 std::optional<ShowingRead> DumpWithTag(const Json& update, const Json& answer) {
   if (FieldOf(JsonView(answer), "results")[0].number().value_or(0) == 0) return std::nullopt;
   const int tag = update.at("n").get<int>() * predicates::kTagsOfTransaction;
-  const auto shows = [entry = "," + std::to_string(tag) + ","](const Json& dump) {
+  const auto shows = [entry = Format(",{},", tag)](const Json& dump) {
     const JsonView rows = FieldOf(JsonView(dump), "rows");
     for (size_t at = 0; at < rows.size(); ++at) {
-      if ((std::string(rows[at][3].text()) + ",").contains(entry)) return true;
+      if ((Format("{},", rows[at][3].text())).contains(entry)) return true;
     }
     return false;
   };

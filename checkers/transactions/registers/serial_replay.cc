@@ -14,6 +14,7 @@
 
 #include "checkers/mix_bits.h"
 #include "checkers/no_index.h"
+#include "harness/base/format.h"
 #include "harness/history/columns/column.h"
 
 namespace cleave {
@@ -174,7 +175,7 @@ class SerialRun {
       for (const uint32_t t : early_) {
         if (!nodes_[t].done && !IsOpen(t)) Offer(t);
       }
-      budget_.Step(steps, [&] { return "near event " + std::to_string(horizon_); });
+      budget_.Step(steps, [&] { return Format("near event {}", horizon_); });
     }
   }
   bool IsOpen(uint32_t t) const { return t != kHead && h_.transactions[t].call < horizon_; }

@@ -6,6 +6,7 @@
 
 #include <thread>
 
+#include "harness/base/format.h"
 #include "harness/cluster/calls/node_calls.h"
 #include "harness/cluster/disk/sync_request.h"
 #include "harness/run/nodes/private_files.h"
@@ -45,7 +46,7 @@ dev_t DeviceOfPath(int directory, const std::string& path) {
 /// Of the descriptor in the first argument; 0 if there is none.
 dev_t DeviceOfCall(int proc, const HeldCall& call) {
   const auto descriptor = static_cast<int>(call.argument(0));
-  return DeviceOfPath(proc, std::to_string(call.thread()) + "/fd/" + std::to_string(descriptor));
+  return DeviceOfPath(proc, Format("{}/fd/{}", call.thread(), descriptor));
 }
 
 }  // namespace

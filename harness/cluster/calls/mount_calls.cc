@@ -4,6 +4,7 @@
 #include <array>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/cluster/calls/node_calls.h"
 #include "harness/run/nodes/private_files.h"
 
@@ -26,8 +27,8 @@ std::string RenamedPath(int proc, const HeldCall& call, int folder, uint64_t add
     path.append(buffer.data(), size);
   }
   path.resize(std::min(path.find('\0'), path.size()));
-  const std::string link = std::to_string(call.thread()) +
-                           (folder == AT_FDCWD ? "/cwd" : "/fd/" + std::to_string(folder));
+  const std::string link =
+      std::to_string(call.thread()) + (folder == AT_FDCWD ? "/cwd" : Format("/fd/{}", folder));
   const ssize_t size = readlinkat(proc, link.c_str(), buffer.data(), buffer.size());
   const std::filesystem::path start(std::string(buffer.data(), std::max<ssize_t>(size, 0)));
   return (start / path).lexically_normal();

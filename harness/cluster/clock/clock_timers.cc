@@ -10,8 +10,8 @@
 
 #include <algorithm>
 #include <bit>
-#include <format>
 
+#include "harness/base/format.h"
 #include "harness/cluster/calls/blocked_call.h"
 
 namespace cleave {
@@ -38,8 +38,8 @@ bool HasEnded(const ScopedFd& process) {
 
 /// The lines on a timer of timer_create; "" if the process has no such timer.
 std::string PosixTimer(int proc, pid_t process, int id) {
-  const std::string all = "\n" + ReadLongProcFile(proc, std::format("{}/timers", process));
-  const size_t begin = all.find(std::format("\nID: {}\n", id));
+  const std::string all = "\n" + ReadLongProcFile(proc, Format("{}/timers", process));
+  const size_t begin = all.find(Format("\nID: {}\n", id));
   return begin == std::string::npos ? "" : all.substr(begin, all.find("\nID:", begin + 1) - begin);
 }
 
@@ -97,15 +97,14 @@ std::optional<clockid_t> ClockTimers::ClockOf(const Name& name) const {
   const long clock =
       kind == Kind::kPosix
           ? ProcField(PosixTimer(calls_.proc(), process, id), "ClockID:")
-          : ProcField(ReadProcFile(calls_.proc(), std::format("{}/fdinfo/{}", process, id)),
-                      "clockid:");
+          : ProcField(ReadProcFile(calls_.proc(), Format("{}/fdinfo/{}", process, id)), "clockid:");
   return FollowsRate(static_cast<clockid_t>(clock)) ? std::optional<clockid_t>(clock)
                                                     : std::nullopt;
 }
 
 void ClockTimers::Answer(const HeldCall& call) {
   const Request request = RequestOf(call);
-  const std::string status = ReadProcFile(calls_.proc(), std::format("{}/status", call.thread()));
+  const std::string status = ReadProcFile(calls_.proc(), Format("{}/status", call.thread()));
   const Name name = {static_cast<pid_t>(ProcField(status, "\nTgid:")), request.kind, request.id};
   const std::optional<clockid_t> clock = request.valid ? ClockOf(name) : std::nullopt;
   const pid_t process = std::get<0>(name);
@@ -238,7 +237,7 @@ bool ClockTimers::Expire(const Name& name, Timer& timer) const {
   const long thread = ProcField(lines, "/tid.");
   // A timer has at most one signal in the queue.
   const std::string status =
-      ReadLongProcFile(calls_.proc(), std::format("{}/status", thread > 0 ? thread : process));
+      ReadLongProcFile(calls_.proc(), Format("{}/status", thread > 0 ? thread : process));
   const size_t pending = status.find(thread > 0 ? "\nSigPnd:" : "\nShdPnd:");
   if (pending == std::string::npos) return false;
   const uint64_t mask = strtoull(status.c_str() + pending + 8, nullptr, 16);

@@ -9,6 +9,7 @@
 
 #include <thread>
 
+#include "harness/base/format.h"
 #include "harness/cluster/calls/blocked_call.h"
 #include "harness/cluster/calls/repeat_call.h"
 
@@ -21,8 +22,7 @@ constexpr int kWakeTracer = SIGURG;
 
 /// Whether RepeatCall has the thread. Its call is then interrupted, and held again.
 bool TracedHere(int proc, pid_t thread) {
-  const long tracer =
-      ProcField(ReadProcFile(proc, std::to_string(thread) + "/status"), "TracerPid:");
+  const long tracer = ProcField(ReadProcFile(proc, Format("{}/status", thread)), "TracerPid:");
   return tracer > 0 && IsOwnThread(tracer);
 }
 

@@ -4,8 +4,8 @@
 #include <dirent.h>
 
 #include <algorithm>
-#include <format>
 
+#include "harness/base/format.h"
 #include "harness/cluster/calls/blocked_call.h"
 
 namespace cleave {
@@ -33,7 +33,7 @@ NodeThreads::Kind NodeThreads::KindOf(pid_t process) {
   if (const auto known = processes_.find(process); known != processes_.end()) {
     return known->second.kind;
   }
-  const std::string status = ReadProcFile(calls_.proc(), std::format("{}/status", process));
+  const std::string status = ReadProcFile(calls_.proc(), Format("{}/status", process));
   const auto parent = static_cast<pid_t>(ProcField(status, "\nPPid:"));
   Kind kind = Kind::kForeign;
   if (parent == getpid()) {
@@ -64,7 +64,7 @@ bool NodeThreads::Refresh() {
   following_.clear();
   for (const pid_t process : ids) {
     if (KindOf(process) != Kind::kFollows) continue;
-    for (const pid_t thread : IdsIn(calls_.proc(), std::format("{}/task", process))) {
+    for (const pid_t thread : IdsIn(calls_.proc(), Format("{}/task", process))) {
       following_[thread] = process;
     }
   }
@@ -78,7 +78,7 @@ std::vector<pid_t> NodeThreads::Unreached() const {
     if (process.kind != Kind::kKeepsTrueTime) continue;
     if (TrueTime(CLOCK_MONOTONIC) < process.since + kLongestStart) continue;
     // A process that has ended has no memory.
-    const bool lives = ProcField(ReadProcFile(calls_.proc(), std::format("{}/statm", id)), "") > 0;
+    const bool lives = ProcField(ReadProcFile(calls_.proc(), Format("{}/statm", id)), "") > 0;
     if (lives && !clock_.IsSeenBy(id, calls_.proc())) unreached.push_back(id);
   }
   return unreached;

@@ -10,8 +10,8 @@
 #include <sys/wait.h>
 
 #include <algorithm>
-#include <format>
 
+#include "harness/base/format.h"
 #include "harness/cluster/calls/repeat_call.h"
 
 namespace cleave {
@@ -27,14 +27,14 @@ int64_t SteadyNow() { return TrueTime(CLOCK_MONOTONIC); }
 int64_t OwnWork() { return TrueTime(CLOCK_THREAD_CPUTIME_ID); }
 
 std::string StatusOfThread(int proc, pid_t thread) {
-  return ReadLongProcFile(proc, std::format("{}/status", thread));
+  return ReadLongProcFile(proc, Format("{}/status", thread));
 }
 
 long SleepsIn(const std::string& status) { return ProcField(status, "\nvoluntary_ctxt_switches:"); }
 
 /// How often the thread was given a processor. Not every kernel has the file that is cheap to read.
 int64_t SwitchesOf(int proc, pid_t thread) {
-  const std::string counts = ReadProcFile(proc, std::format("{}/schedstat", thread));
+  const std::string counts = ReadProcFile(proc, Format("{}/schedstat", thread));
   const int64_t switches = atoll(counts.c_str() + (counts.rfind(' ') + 1));
   return switches > 0 ? switches : SleepsIn(StatusOfThread(proc, thread));
 }
@@ -70,10 +70,10 @@ void SleepWatch::Executed(pid_t process) {
 
 void SleepWatch::NameUnreached(pid_t id, std::string_view why) {
   if (rate_ == 1) return;
-  std::string name = ReadProcFile(calls_.proc(), std::format("{}/comm", id));
+  std::string name = ReadProcFile(calls_.proc(), Format("{}/comm", id));
   if (name.empty()) return;  // It has ended.
   name.pop_back();
-  const std::string line = std::format("{} ({})\n", name, why);
+  const std::string line = Format("{} ({})\n", name, why);
   if (named_.insert(line).second) calls_.Append(kUnreachedFile, line);
 }
 

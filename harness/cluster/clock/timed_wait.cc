@@ -8,8 +8,7 @@
 #include <sys/syscall.h>
 #include <sys/time.h>
 
-#include <format>
-
+#include "harness/base/format.h"
 #include "harness/cluster/calls/held_call.h"
 #include "harness/cluster/clock/node_clock.h"
 
@@ -107,7 +106,7 @@ class TimeoutReader {
     const auto descriptor = static_cast<int>(argument_[0]);
     // The copy of a file would be flushed when it is closed.
     char link[8] = {};
-    const std::string path = std::format("{}/fd/{}", process_, descriptor);
+    const std::string path = Format("{}/fd/{}", process_, descriptor);
     if (readlinkat(proc_, path.c_str(), link, sizeof link - 1) < 0 ||
         std::string_view(link) != "socket:") {
       return std::nullopt;

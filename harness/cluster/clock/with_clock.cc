@@ -8,8 +8,8 @@
 
 #include <csignal>
 #include <cstdio>
-#include <format>
 
+#include "harness/base/format.h"
 #include "harness/cluster/calls/node_calls.h"
 #include "harness/cluster/processes/preloaded.h"
 #include "harness/run/clients/client_clocks.h"
@@ -42,7 +42,7 @@ void WithClockMain(char** argv) {
   const int pid_namespace = open("/proc/self/ns/pid", O_RDONLY | O_CLOEXEC);
   // The clients share their /dev/shm with the machine, so the library is kept in memory.
   const int library = memfd_create("cleave-calls.so", MFD_CLOEXEC);
-  Preload(Preloaded::kRepeatCalls, std::format("/proc/{}/fd/{}", getpid(), library));
+  Preload(Preloaded::kRepeatCalls, Format("/proc/{}/fd/{}", getpid(), library));
   NodeCalls calls;
   // The clock stands in for the data, which gets no rules unless it lies on a disk of Cleave's.
   RequireForClock(calls.Hold(clock, clock), "cleave: giving the client a clock");

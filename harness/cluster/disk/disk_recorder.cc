@@ -6,7 +6,8 @@
 
 #include <algorithm>
 #include <csignal>
-#include <format>
+
+#include "harness/base/format.h"
 
 namespace cleave {
 
@@ -154,7 +155,7 @@ void DiskRecorder::Wrote(const Inode& file, off_t offset, std::string_view bytes
   if (!mapped && output_ >= 0 && writers_.size() < kMostWriters && writers_.insert(thread).second) {
     std::error_code gone;
     const std::string output =
-        read_symlink(std::filesystem::path(std::format("/proc/{}/fd/1", thread)), gone);
+        read_symlink(std::filesystem::path(Format("/proc/{}/fd/1", thread)), gone);
     log_.piped = log_.piped || output.starts_with("pipe:") || output.starts_with("socket:");
   }
   if (std::exchange(last_writer_, thread) == thread && !mapped && offset % kDiskPage == 0) {

@@ -6,6 +6,7 @@
 
 #include <fstream>
 
+#include "harness/base/format.h"
 #include "harness/cluster/calls/blocked_call.h"
 #include "harness/cluster/disk/file_system.h"
 #include "harness/cluster/disk/sync_request.h"
@@ -54,7 +55,7 @@ std::vector<ByteRange> FileSystem::RangesOfSync(pid_t caller, Inode& file) {
   if (!unsynced_.Has(file) || caller == 0) return {ByteRange()};  // 0: the kernel, for Linux AIO
   const uint64_t syncs = file.whole_syncs++;
   if (syncs > kSyncsPerLook && syncs % kSyncsPerLook != 0) return {ByteRange()};
-  const std::string thread = "/proc/" + std::to_string(caller);
+  const std::string thread = Format("/proc/{}", caller);
   const std::optional<BlockedCall> call = ReadBlockedCall(AT_FDCWD, thread, kLookAttempts);
   if (!call || call->instruction == 0) {
     unmodelled_.Note(kUnseenRange);

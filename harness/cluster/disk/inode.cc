@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "harness/base/format.h"
 #include "harness/run/nodes/private_files.h"
 
 namespace cleave {
@@ -16,7 +17,7 @@ Inode::~Inode() {
 }
 
 std::string Inode::ShownPath() const {
-  if (folder_) return folder_->ShownPath() + "/" + name_;
+  if (folder_) return Format("{}/{}", folder_->ShownPath(), name_);
   return this == all_.root_.get() ? all_.root_path_.string() : name_;
 }
 
@@ -39,7 +40,7 @@ bool Inode::IsWork() const {
 bool Inode::IsWhiteout() const { return all_.layers && S_ISCHR(Attributes().st_mode); }
 
 std::string Inode::StoredName(const std::string& name) const {
-  if (folder_) return folder_->StoredName(name.empty() ? name_ : name_ + "/" + name);
+  if (folder_) return folder_->StoredName(name.empty() ? name_ : Format("{}/{}", name_, name));
   return Removed() ? "(a removed file)" : name.empty() ? "." : name;
 }
 
@@ -91,7 +92,7 @@ Inodes::Inodes(const std::filesystem::path& root, std::filesystem::path removed)
       root_(std::make_shared<Inode>(*this, 0)),
       removed_(std::make_shared<Inode>(*this, 0)) {
   std::filesystem::create_directories(removed_path_);
-  root_->name_ = "/proc/thread-self/fd/" + std::to_string(below_.get()) + "/.";
+  root_->name_ = Format("/proc/thread-self/fd/{}/.", below_.get());
   removed_->name_ = std::filesystem::absolute(removed_path_);
 }
 

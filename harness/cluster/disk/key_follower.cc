@@ -7,6 +7,7 @@
 #include <cstring>
 
 #include "harness/base/base64.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -32,7 +33,7 @@ std::string DigitsInHexadecimal(std::string_view hex) {
 }  // namespace
 
 std::vector<KeyInBytes> FindFollowedKeys(std::string_view bytes) {
-  static const std::string kLead = "k" + std::to_string(kFirstKeyWrittenOnce / kMostFollowedKeys);
+  static const std::string kLead = Format("k{}", kFirstKeyWrittenOnce / kMostFollowedKeys);
   std::vector<KeyInBytes> keys;
   const auto add = [&](std::string_view digits, std::string_view place) {
     int64_t number = 0;

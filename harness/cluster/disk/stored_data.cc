@@ -4,6 +4,8 @@
 #include <cctype>
 #include <fstream>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 namespace {
 
@@ -11,7 +13,7 @@ namespace {
 bool IsNamedAfterProcess(const std::string& file, pid_t thread) {
   const std::string name = file.substr(file.rfind('/') + 1);
   if (name.find_first_not_of("0123456789") != std::string::npos) return false;
-  std::ifstream status("/proc/" + std::to_string(thread) + "/status");
+  std::ifstream status(Format("/proc/{}/status", thread));
   for (std::string line; std::getline(status, line);) {
     if (line.starts_with("NStgid:")) return line.ends_with("\t" + name);
   }

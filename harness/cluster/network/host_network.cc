@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 
 HostNetwork::HostNetwork(std::vector<NodePaths> nodes, int self)
@@ -16,14 +18,14 @@ HostNetwork::HostNetwork(std::vector<NodePaths> nodes, int self)
       const bool taken = error.code().value() == EEXIST || table->second.Exists();
       throw std::runtime_error(
           taken ? "it has an nftables table \"cleave\" already, so another run is using it"
-                : std::string(error.what()) + "; this needs CAP_NET_ADMIN and Linux 5.12");
+                : Format("{}; this needs CAP_NET_ADMIN and Linux 5.12", error.what()));
     }
   }
   try {
     queue_ = std::make_shared<PacketQueue>(nodes_[self].addresses, self);
     for (auto& [size, table] : tables_) table.QueueArrivals(queue_->number());
   } catch (const std::system_error& error) {
-    why_no_relay_ = std::string(error.what()) + "; this needs CAP_NET_RAW and NFQUEUE";
+    why_no_relay_ = Format("{}; this needs CAP_NET_RAW and NFQUEUE", error.what());
   }
   SetPaths(nodes_);
 }
@@ -32,8 +34,10 @@ HostNetwork::HostNetwork(std::vector<NodePaths> nodes, int self)
 void HostNetwork::CheckAddresses() const {
   const std::vector<IpAddress>& own = nodes_.at(self_).addresses;
   if (!own.at(0).IsOfThisMachine()) {
-    throw std::runtime_error("none of its interfaces has the address " + own[0].Text() +
-                             "; give the address that the nodes use among themselves");
+    throw std::runtime_error(
+        Format("none of its interfaces has the address {}; give the address that the nodes use "
+               "among themselves",
+               own[0].Text()));
   }
   const auto from_own = [&own](const IpAddress& peer) {
     return std::ranges::contains(own, peer.Source().value_or(IpAddress{}));
@@ -42,19 +46,19 @@ void HostNetwork::CheckAddresses() const {
     if (&node == &nodes_[self_] || node.addresses.empty()) continue;
     const IpAddress& peer = node.addresses[0];
     if (peer.IsOfThisMachine()) {
-      throw std::runtime_error("it shares the address " + peer.Text() + " with another node");
+      throw std::runtime_error(Format("it shares the address {} with another node", peer.Text()));
     }
     const std::optional<IpAddress> source = peer.Source();
     if (source && !from_own(peer)) {
-      throw std::runtime_error("it sends to " + peer.Text() + " from " + source->Text() +
-                               ", and not from its address " + own[0].Text());
+      throw std::runtime_error(Format("it sends to {} from {}, and not from its address {}",
+                                      peer.Text(), source->Text(), own[0].Text()));
     }
     // Every link-local address has a route, wherever it is.
     const auto routed = [&](const IpAddress& any) {
       return !any.Text().starts_with("fe80:") && from_own(any);
     };
     if (std::ranges::none_of(node.addresses, routed)) {
-      throw std::runtime_error("it has no route to " + peer.Text());
+      throw std::runtime_error(Format("it has no route to {}", peer.Text()));
     }
   }
 }

@@ -8,7 +8,9 @@
 #include <algorithm>
 #include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
+#include "harness/base/split.h"
 
 namespace cleave {
 
@@ -16,8 +18,7 @@ HostsFile::HostsFile(const std::filesystem::path& path, std::vector<Host> hosts)
     : hosts_(std::move(hosts)),
       file_(Checked(open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644), path)) {
   // A start command may name loopback as the user does, for example by `$(hostname)`.
-  std::istringstream of_machine(ContentOfFile("/etc/hosts"));
-  for (std::string line; std::getline(of_machine, line);) {
+  for (const std::string& line : SplitLines(ContentOfFile("/etc/hosts"))) {
     std::istringstream words(line.substr(0, line.find('#')));
     std::string address;
     words >> address;
@@ -43,7 +44,8 @@ void HostsFile::Write() {
   std::string text;
   for (Host& host : hosts_) {
     std::string lines;
-    for (const std::string& address : host.addresses) lines += address + " " + host.name + "\n";
+    for (const std::string& address : host.addresses)
+      lines += Format("{} {}\n", address, host.name);
     host.room = std::max(host.room, lines.size());
     lines.resize(host.room, '\n');
     text += lines;

@@ -6,6 +6,7 @@
 #include <cstring>
 #include <stdexcept>
 
+#include "harness/base/format.h"
 #include "harness/cluster/network/netlink.h"
 
 namespace cleave {
@@ -37,7 +38,7 @@ IpAddress IpAddress::Parse(const std::string& text) {
   char bytes[16];
   if (inet_pton(AF_INET, text.c_str(), bytes) == 1) return {std::string(bytes, 4)};
   if (inet_pton(AF_INET6, text.c_str(), bytes) == 1) return {std::string(bytes, 16)};
-  throw std::invalid_argument("\"" + text + "\" is not an IP address");
+  throw std::invalid_argument(Format("\"{}\" is not an IP address", text));
 }
 
 std::string IpAddress::Text() const {

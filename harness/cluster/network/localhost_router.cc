@@ -9,6 +9,7 @@
 #include <cstdio>
 #include <fstream>
 
+#include "harness/base/format.h"
 #include "harness/cluster/network/net_namespace.h"
 #include "harness/cluster/network/nftables.h"
 #include "harness/cluster/network/socket_lookup.h"
@@ -18,7 +19,7 @@ namespace {
 
 void EnableInNetNamespace(const std::string& setting) {
   std::ofstream file("/proc/sys/net/" + setting);
-  if (!(file << "1" << std::flush)) ThrowErrno("setting net/" + setting);
+  if (!(file << "1" << std::flush)) ThrowErrno(Format("setting net/{}", setting));
 }
 
 /// TCP sizes its segments for loopback, and they must fit the link that they really take.

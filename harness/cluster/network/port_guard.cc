@@ -4,6 +4,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/cluster/network/ip_address.h"
 
 namespace cleave {
@@ -31,8 +32,10 @@ void PortGuard::Close(std::span<const uint16_t> ports) {
   std::set<uint16_t> all = closed_;
   for (const uint16_t port : ports) {
     if (all.insert(port).second && PortIsServed(port)) {
-      throw std::runtime_error("another program listens on port " + std::to_string(port) +
-                               "; stop it, or test it with \"running\" in the cluster file");
+      throw std::runtime_error(
+          Format("another program listens on port {}; stop it, or test it with \"running\" in the "
+                 "cluster file",
+                 port));
     }
   }
   if (all == closed_) return;

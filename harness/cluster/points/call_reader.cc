@@ -9,8 +9,9 @@
 #include <algorithm>
 #include <climits>
 #include <cstring>
-#include <sstream>
 
+#include "harness/base/format.h"
+#include "harness/base/split.h"
 #include "harness/cluster/clock/node_clock.h"
 #include "harness/cluster/points/log_write.h"
 #include "harness/cluster/points/point.h"
@@ -116,8 +117,7 @@ std::vector<CallRule> RulesFor(WatchedCalls watched) {
 }
 
 std::string TextInProc(int proc, pid_t thread, const char* name) {
-  const ScopedFd file(
-      openat(proc, (std::to_string(thread) + "/" + name).c_str(), O_RDONLY | O_CLOEXEC));
+  const ScopedFd file(openat(proc, (Format("{}/{}", thread, name)).c_str(), O_RDONLY | O_CLOEXEC));
   std::string text;
   char buffer[4096];
   for (ssize_t n; (n = read(file.get(), buffer, sizeof buffer)) > 0;) text.append(buffer, n);
@@ -186,7 +186,7 @@ CallReader::CallReader(const std::filesystem::path& data_directory, NodeCalls& c
 
 std::string CallReader::Link(const HeldCall& call, int descriptor) const {
   const std::string link = std::to_string(call.thread()) +
-                           (descriptor == AT_FDCWD ? "/cwd" : "/fd/" + std::to_string(descriptor));
+                           (descriptor == AT_FDCWD ? "/cwd" : Format("/fd/{}", descriptor));
   char path[PATH_MAX];
   const ssize_t size = readlinkat(calls_.proc(), link.c_str(), path, sizeof path);
   if (size < 0 && errno == EACCES && call.Waits()) calls_.Note(kUnseenProcess);
@@ -202,8 +202,7 @@ std::string CallReader::PathIn(const HeldCall& call, int folder, int argument) c
 }
 
 std::string CallReader::MappedAt(const HeldCall& call) const {
-  std::istringstream maps(TextInProc(calls_.proc(), call.thread(), "maps"));
-  for (std::string line; std::getline(maps, line);) {
+  for (const std::string& line : SplitLines(TextInProc(calls_.proc(), call.thread(), "maps"))) {
     char* dash = nullptr;
     const uint64_t begin = std::strtoull(line.c_str(), &dash, 16);
     if (call.argument(0) < begin || call.argument(0) >= std::strtoull(dash + 1, nullptr, 16)) {

@@ -8,6 +8,7 @@
 #include <unordered_map>
 #include <unordered_set>
 
+#include "harness/base/format.h"
 #include "harness/cluster/calls/node_calls.h"
 #include "harness/run/nodes/private_files.h"
 
@@ -21,9 +22,9 @@ struct SeenCall {
   bool socket = false;
   pid_t process = 0;
 
-  std::string Masked() const { return std::string(kind) + " " + file; }
+  std::string Masked() const { return Format("{} {}", kind, file); }
   std::string Real() const {
-    return std::string(kind) + " " + path + (to.empty() ? "" : " to " + to);
+    return Format("{} {}{}", kind, path, to.empty() ? "" : Format(" to {}", to));
   }
 };
 

@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <memory>
 
+#include "harness/base/format.h"
 #include "harness/cluster/disk/sync_request.h"
 
 namespace cleave {
@@ -38,8 +39,7 @@ std::string WriteOnlyHalf(const HeldCall& call, pid_t process) {
                                offset, 0, kPassMark);
   if (written <= 0) return "";
   call.Return(written);
-  return "a short write of " + std::to_string(written) +
-         (plain ? " of " + std::to_string(part.size) : "") + " bytes";
+  return Format("a short write of {}{} bytes", written, plain ? Format(" of {}", part.size) : "");
 }
 
 /// A sync that fails marks its pages clean, which only the disk can do. So the launcher makes that

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <cctype>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 namespace {
 
@@ -78,10 +80,10 @@ void RecentCalls::Add(const std::string& masked, const std::string& real) {
   }
   following_.clear();
   if (!renamed_.empty() && since_rename_ > 0) {
-    following_ = renamed_ + " +" + std::to_string(since_rename_) + ", ";
+    following_ = Format("{} +{}, ", renamed_, since_rename_);
   }
   following_ += masked;
-  if (repeats_ > 1) following_ += " x" + std::to_string(repeats_);
+  if (repeats_ > 1) following_ += Format(" x{}", repeats_);
 }
 
 std::vector<std::string> RecentCalls::Named() const {
@@ -95,7 +97,7 @@ std::vector<std::string> RecentCalls::Last() const {
   std::vector<std::string> calls;
   calls.reserve(last_.size());
   for (const auto& [call, times] : last_) {
-    calls.push_back(times == 1 ? call : call + " x" + std::to_string(times));
+    calls.push_back(times == 1 ? call : Format("{} x{}", call, times));
   }
   return calls;
 }

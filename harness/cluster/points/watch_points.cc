@@ -4,6 +4,7 @@
 #include <map>
 #include <mutex>
 
+#include "harness/base/format.h"
 #include "harness/cluster/clock/node_clock.h"
 #include "harness/cluster/points/board.h"
 #include "harness/cluster/points/fail_call.h"
@@ -176,11 +177,11 @@ class PointWatcher {
 
   /// /proc shows the number of the call in which a thread sleeps, or "running".
   bool SleepsIn(const HeldCall& call) const {
-    const std::string path = std::to_string(call.thread()) + "/syscall";
+    const std::string path = Format("{}/syscall", call.thread());
     const ScopedFd file(openat(calls_.proc(), path.c_str(), O_RDONLY | O_CLOEXEC));
     char text[16] = {};
     return read(file.get(), text, sizeof text - 1) > 0 &&
-           std::string_view(text).starts_with(std::to_string(call.number()) + " ");
+           std::string_view(text).starts_with(Format("{} ", call.number()));
   }
 
   /// Publishes the hits of traps with `after` once their calls are done. Returns whether some are

@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <fstream>
 
+#include "harness/base/format.h"
 #include "harness/cluster/processes/preloaded.h"
 #include "harness/run/nodes/crash_evidence.h"
 #include "harness/run/nodes/disk_room.h"
@@ -29,7 +30,7 @@ void AskForCrashFiles(const std::filesystem::path& logs, bool backtraces, bool c
   // Several nodes may crash at once.
   const uint64_t bytes = std::min(kLargestCoreFile, RoomForEvidence(logs) / 4);
   environment->push_back("CLEAVE_CORES=" + folder.string());
-  environment->push_back("CLEAVE_CORE_BYTES=" + std::to_string(bytes));
+  environment->push_back(Format("CLEAVE_CORE_BYTES={}", bytes));
 }
 
 void PrepareCrashFiles() {
@@ -55,8 +56,9 @@ std::string WhyNoCoreFiles() {
   std::string pattern;
   std::getline(std::ifstream("/proc/sys/kernel/core_pattern"), pattern);
   if (pattern.find_first_of("/|@") == std::string::npos) return "";
-  return "core files go where kernel.core_pattern sends them, which Cleave does not change: " +
-         pattern;
+  return Format(
+      "core files go where kernel.core_pattern sends them, which Cleave does not change: {}",
+      pattern);
 }
 
 }  // namespace cleave

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <string>
 
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/base/unprivileged.h"
 #include "harness/cluster/view/read_only.h"
@@ -26,7 +27,7 @@ void CoverSettings(const std::string& folder, const std::string& scratch, int* c
     if (lstat(setting.c_str(), &status) != 0) continue;
     if (S_ISDIR(status.st_mode)) CoverSettings(setting, scratch, covered);
     if (!S_ISREG(status.st_mode) || (status.st_mode & S_IWUSR) == 0) continue;
-    const std::string copy = scratch + "/" + std::to_string(++*covered);
+    const std::string copy = Format("{}/{}", scratch, ++*covered);
     const ScopedFd file(Checked(open(copy.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600), copy));
     fchmod(file.get(), status.st_mode & ACCESSPERMS);
     // Reading one of the others, such as vm/stat_refresh, may be a command.

@@ -12,6 +12,8 @@
 #include <thread>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
+#include "harness/base/split.h"
 #include "harness/cluster/view/view_plan.h"
 
 namespace cleave {
@@ -62,8 +64,7 @@ std::set<fs::path> MachineSockets::BoundNames() const {
   for (ssize_t size = 0; (size = pread(table_.get(), block, sizeof block, std::ssize(text))) > 0;)
     text.append(block, size);
   std::set<fs::path> names;
-  std::istringstream lines(text.substr(text.find('\n') + 1));
-  for (std::string line; std::getline(lines, line);) {
+  for (const std::string& line : SplitLines(text.substr(text.find('\n') + 1))) {
     constexpr int kColumnsBeforeName = 7;
     std::istringstream columns(line);
     std::string name;
@@ -81,7 +82,7 @@ void MachineSockets::Cover(const fs::path& socket) const {
   const auto holds = [&real](const fs::path& shared) { return LiesIn(real, shared.native()); };
   if (gone || std::ranges::any_of(shared_, holds)) return;
   if (mount("/dev/null", real.c_str(), nullptr, MS_BIND, nullptr) != 0 && errno != ENOENT)
-    ThrowErrno("covering the socket " + real.string());
+    ThrowErrno(Format("covering the socket {}", real.string()));
 }
 
 void MachineSockets::Cover() const {

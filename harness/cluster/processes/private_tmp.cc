@@ -6,9 +6,10 @@
 #include <sys/stat.h>
 
 #include <set>
-#include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
+#include "harness/base/split.h"
 
 namespace cleave {
 
@@ -31,8 +32,7 @@ std::string EntriesOfTmp(const std::vector<std::filesystem::path>& paths) {
 int MountPrivateTmp(const std::string& entries) {
   // The descriptors are opened first, because the new mount hides the old /tmp.
   std::vector<std::pair<std::string, ScopedFd>> kept;
-  std::istringstream names(entries);
-  for (std::string name; std::getline(names, name, '/');) {
+  for (const std::string& name : SplitAt(entries, '/')) {
     const std::string path = "/tmp/" + name;
     const int fd = open(path.c_str(), O_PATH | O_CLOEXEC);
     if (fd >= 0) kept.emplace_back(path, ScopedFd(fd));
@@ -46,7 +46,7 @@ int MountPrivateTmp(const std::string& entries) {
       return -1;
     }
     // MS_REC takes the node's disk along, which is a mount of its own.
-    const std::string source = "/proc/self/fd/" + std::to_string(old.get());
+    const std::string source = Format("/proc/self/fd/{}", old.get());
     if (mount(source.c_str(), path.c_str(), nullptr, MS_BIND | MS_REC, nullptr) != 0) return -1;
   }
   return 0;

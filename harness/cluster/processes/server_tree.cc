@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/base/format.h"
 #include "harness/cluster/processes/namespace_processes.h"
 
 namespace cleave {
@@ -22,7 +23,7 @@ namespace {
 
 constexpr timespec kLookAtTree = {0, 20'000'000};
 
-std::filesystem::path FolderInProc(pid_t pid) { return "/proc/" + std::to_string(pid); }
+std::filesystem::path FolderInProc(pid_t pid) { return Format("/proc/{}", pid); }
 
 /// Whether a mask of /proc/…/status, such as "SigIgn:", has the signal.
 bool MaskHas(const std::filesystem::path& task, const std::string& mask, int signal) {

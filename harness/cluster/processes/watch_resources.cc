@@ -14,10 +14,11 @@
 #include <map>
 #include <mutex>
 #include <set>
-#include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 #include "harness/base/scoped_fd.h"
+#include "harness/base/split.h"
 #include "harness/cluster/processes/namespace_processes.h"
 #include "harness/cluster/processes/node_init.h"
 #include "harness/history/resource_samples.h"
@@ -48,9 +49,7 @@ bool IsInit(const std::string& status) {
 
 /// The node of this run that an init belongs to, by its arguments (node_init.h); "" if none.
 std::string NodeOfInit(const fs::path& process, const fs::path& nodes) {
-  std::istringstream line(ContentOfFile(process / "cmdline"));
-  std::vector<std::string> words;
-  for (std::string word; std::getline(line, word, '\0');) words.push_back(word);
+  std::vector<std::string> words = SplitAt(ContentOfFile(process / "cmdline"), '\0');
   if (words.size() < 7 || words[1] != kNodeInitCommand) return "";
   std::error_code gone;
   return fs::equivalent(fs::path(words[6]).parent_path(), nodes / words[5], gone) ? words[5] : "";
@@ -85,7 +84,7 @@ std::vector<ResourceSample> SampleNodes(const fs::path& nodes, const ScopedFd& b
   std::map<ino_t, std::vector<pid_t>> spaces;
   for (const pid_t pid : AllProcesses()) {
     struct stat space = {};
-    const std::string link = "/proc/" + std::to_string(pid) + "/ns/pid";
+    const std::string link = Format("/proc/{}/ns/pid", pid);
     if (stat(link.c_str(), &space) == 0) spaces[space.st_ino].push_back(pid);
   }
   struct stat own = {};
@@ -94,7 +93,7 @@ std::vector<ResourceSample> SampleNodes(const fs::path& nodes, const ScopedFd& b
   for (const auto& [space, pids] : spaces) {
     ResourceSample sample = {.node = ""};
     for (const pid_t pid : pids) {
-      const fs::path process = "/proc/" + std::to_string(pid);
+      const fs::path process = Format("/proc/{}", pid);
       const std::string status = ContentOfFile(process / "status");
       if (!IsInit(status)) {
         AddProcess(process, status, &sample);
@@ -106,8 +105,7 @@ std::vector<ResourceSample> SampleNodes(const fs::path& nodes, const ScopedFd& b
     }
     if (sample.node.empty() || sample.memory == 0) continue;
     if (bare.get() >= 0) {
-      sample.disk =
-          BytesIn("/proc/self/fd/" + std::to_string(bare.get()) + "/" + sample.node + "/data");
+      sample.disk = BytesIn(Format("/proc/self/fd/{}/{}/data", bare.get(), sample.node));
     }
     samples.push_back(std::move(sample));
   }

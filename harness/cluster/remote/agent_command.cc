@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 
 namespace cleave {
@@ -58,7 +59,7 @@ ChildOptions UserCommand(std::vector<std::string> argv) {
     options.environment[text.substr(0, text.find('='))] = text.substr(text.find('=') + 1);
   }
   const std::string name = std::exchange(argv.at(0), FindUserProgram(argv.at(0)));
-  if (argv[0].empty()) throw std::runtime_error("there is no program `" + name + "` in PATH");
+  if (argv[0].empty()) throw std::runtime_error(Format("there is no program `{}` in PATH", name));
   options.argv = std::move(argv);
   options.directory = ".";
   return options;
@@ -99,7 +100,7 @@ std::string AgentProgram() {
   std::filesystem::path file = ShippedAgent();
   if (const char* named = std::getenv("CLEAVE_AGENT")) file = named;
   std::string bytes = ContentOfFile(file);
-  if (bytes.empty()) throw std::runtime_error("cannot read the agent " + file.string());
+  if (bytes.empty()) throw std::runtime_error(Format("cannot read the agent {}", file.string()));
   return bytes;
 }
 

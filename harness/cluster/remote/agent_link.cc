@@ -8,6 +8,7 @@
 #include <iostream>
 #include <thread>
 
+#include "harness/base/format.h"
 #include "harness/base/version.h"
 #include "harness/cluster/remote/agent/channel.h"
 #include "harness/cluster/remote/agent_command.h"
@@ -58,7 +59,8 @@ struct AgentLink::Connection {
     std::erase_if(text, [](unsigned char c) { return c < ' ' && c != '\n'; });
     text.erase(text.find_last_not_of("\n ") + 1);
     if (!text.contains("Host key verification failed")) return text;
-    return text + " Cleave accepts only known host keys: log in once with ssh and check the key.";
+    return Format("{} Cleave accepts only known host keys: log in once with ssh and check the key.",
+                  text);
   }
 
   ScopedFd errors;
@@ -81,7 +83,7 @@ AgentLink::~AgentLink() = default;
 bool AgentLink::connected() const { return connection_ && connection_->open; }
 
 asio::awaitable<Json> AgentLink::Connect() {
-  std::string failure = machine_.Title() + ": it has no shell";
+  std::string failure = Format("{}: it has no shell", machine_.Title());
   try {
     const std::string upload = machine_.agent.empty() ? AgentProgram() : "";
     if (!lacks_shell_) co_return co_await Greet(AgentCommand(machine_), upload);
@@ -93,9 +95,10 @@ asio::awaitable<Json> AgentLink::Connect() {
   try {
     path = co_await CopyAgent(machine_);
   } catch (const std::runtime_error& error) {
-    throw AgentLost(failure + "\n  " + error.what());
+    throw AgentLost(Format("{}\n  {}", failure, error.what()));
   }
-  if (path.empty()) throw AgentLost(lacks_shell_ ? machine_.Title() + ": it has ended" : failure);
+  if (path.empty())
+    throw AgentLost(lacks_shell_ ? Format("{}: it has ended", machine_.Title()) : failure);
   std::vector<std::string> command = machine_.exec;
   command.push_back(path);
   command.emplace_back("serve-and-vanish");
@@ -104,7 +107,7 @@ asio::awaitable<Json> AgentLink::Connect() {
     lacks_shell_ = true;
     co_return greeting;
   } catch (const AgentLost& error) {
-    throw AgentLost(error.what() + ("\n  the agent's file " + path + " may be left there"));
+    throw AgentLost(error.what() + (Format("\n  the agent's file {} may be left there", path)));
   }
 }
 
@@ -116,9 +119,9 @@ asio::awaitable<Json> AgentLink::Greet(std::vector<std::string> command, std::st
   connection_->upload = std::move(upload);
   Json greeting = co_await Await(Expect(kGreetingId));
   if (greeting["protocol"] != kAgentProtocol || greeting["version"] != CleaveVersion()) {
-    throw std::runtime_error(machine_.Title() + ": its agent has version " +
-                             greeting.value("version", "?") + ", and this is Cleave " +
-                             CleaveVersion());
+    throw std::runtime_error(Format("{}: its agent has version {}, and this is Cleave {}",
+                                    machine_.Title(), greeting.value("version", "?"),
+                                    CleaveVersion()));
   }
   channel->Beat();
   co_return greeting;
@@ -139,7 +142,7 @@ void AgentLink::Listen() {
 asio::awaitable<void> AgentLink::Open(Json session) {
   session_ = std::move(session);
   opened_ = co_await Await(Request("open", session_));
-  if (!connection_) throw AgentLost(machine_.Title() + ": the agent has ended");
+  if (!connection_) throw AgentLost(Format("{}: the agent has ended", machine_.Title()));
   connection_->open = true;
   ExpectAbsence(absent_);
 }
@@ -172,7 +175,7 @@ asio::awaitable<std::string> AgentLink::Close() {
   }
   Down("it was closed");
   if (opened_.is_null() || cleaned_) co_return "";
-  co_return machine_.Title() + ": the agent is out of reach";
+  co_return Format("{}: the agent is out of reach", machine_.Title());
 }
 
 std::shared_ptr<AgentLink::Pending> AgentLink::Expect(int64_t id) {
@@ -189,7 +192,8 @@ void AgentLink::Send(const std::string& method, Json arguments) {
 
 std::shared_ptr<AgentLink::Pending> AgentLink::Request(const std::string& method, Json arguments) {
   if (!connection_ || (!connection_->open && method != "open")) {
-    throw AgentLost(lost_.empty() ? machine_.Title() + ": no agent runs" + last_end_ : lost_);
+    throw AgentLost(lost_.empty() ? Format("{}: no agent runs{}", machine_.Title(), last_end_)
+                                  : lost_);
   }
   Send(method, std::move(arguments));
   return Expect(connection_->last_id);
@@ -206,7 +210,7 @@ asio::awaitable<Json> AgentLink::Await(std::shared_ptr<Pending> pending) {
 std::string AgentLink::ErrorOf(const Json& answer) const {
   std::string text = answer.at("error");
   if (text.starts_with(machine_.name + ": ")) text.erase(0, machine_.name.size() + 2);
-  return machine_.Title() + ": " + text;
+  return Format("{}: {}", machine_.Title(), text);
 }
 
 asio::awaitable<Json> AgentLink::Call(std::string method, Json arguments) {
@@ -224,15 +228,17 @@ asio::awaitable<Json> AgentLink::CallAndWait(std::string method, Json arguments,
 
 asio::awaitable<void> AgentLink::WaitFor(Wait wait) {
   const auto begin = std::chrono::steady_clock::now();
-  const std::string limit = std::to_string(wait.limit.count()) + " s";
+  const std::string limit = Format("{} s", wait.limit.count());
   asio::steady_timer timer(io_);
   for (bool told = false; !wait.done();) {
     const auto waited = std::chrono::steady_clock::now() - begin;
     if (OutOfPatience() && waited > wait.least) {
-      throw std::runtime_error(machine_.Title() + ": interrupted while waiting for " + wait.what());
+      throw std::runtime_error(
+          Format("{}: interrupted while waiting for {}", machine_.Title(), wait.what()));
     }
     if (waited > wait.limit) {
-      throw std::runtime_error(machine_.Title() + ": waited " + limit + " for " + wait.what());
+      throw std::runtime_error(
+          Format("{}: waited {} for {}", machine_.Title(), limit, wait.what()));
     }
     if (waited > kSilentWait && !std::exchange(told, true)) {
       std::cerr << "cleave: note: " << machine_.Title() << ": waiting for " << wait.what()
@@ -307,7 +313,7 @@ void AgentLink::Down(const std::string& why) {
   const std::unique_ptr<Connection> ended = std::move(connection_);
   if (!ended) return;
   const std::string words = ended->LastWords();
-  last_end_ = ": " + why + (words.empty() ? "" : ": " + words);
+  last_end_ = Format(": {}{}", why, words.empty() ? "" : ": " + words);
   std::string text = machine_.Title() + last_end_;
   if (ended->open && !absent_) text = lost_ = std::string(kLostAgent) + text;
   for (const auto& [id, pending] : ended->pending) {

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/json_reader.h"
 #include "harness/base/user_json.h"
 #include "harness/cluster/remote/compose_project.h"
@@ -28,13 +29,13 @@ void Demand(bool right, const std::string& otherwise) {
 
 /// Returns the one of `forms` that the object has.
 std::string FormOf(const Json& object, const Keys& forms, Keys others) {
-  Demand(object.is_object(), "expected an object with one of " + Join(forms));
+  Demand(object.is_object(), Format("expected an object with one of {}", Join(forms)));
   others.insert(others.begin(), forms.begin(), forms.end());
-  others.insert(others.end(), kInheritedKeys.begin(), kInheritedKeys.end());
+  others.append_range(kInheritedKeys);
   JsonReader(object).RequireKeys(others);
   Keys found = forms;
   std::erase_if(found, [&](const std::string& form) { return !object.contains(form); });
-  Demand(found.size() == 1, "give exactly one of " + Join(forms));
+  Demand(found.size() == 1, Format("give exactly one of {}", Join(forms)));
   return found[0];
 }
 
@@ -48,14 +49,14 @@ std::string PlainAt(const Json& object, const std::string& key, const std::strin
     return std::isalnum(static_cast<unsigned char>(c)) || signs.contains(c);
   };
   Demand(text[0] != '-' && std::ranges::all_of(text, plain),
-         '"' + key + "\" may have only letters, digits and " + signs +
-             ", and must not begin with -: " + DumpJson(text));
+         Format("\"{}\" may have only letters, digits and {}, and must not begin with -: {}", key,
+                signs, DumpJson(text)));
   return text;
 }
 
 std::string RemotePathAt(const Json& object, const std::string& key) {
   const std::filesystem::path path = PlainAt(object, key, "/._+-");
-  Demand(path.is_absolute(), '"' + key + "\" must be an absolute path");
+  Demand(path.is_absolute(), Format("\"{}\" must be an absolute path", key));
   return path.lexically_normal();
 }
 
@@ -67,10 +68,11 @@ std::string AddressAt(const Json& object, const std::string& key) {
   if (error) {
     asio::io_context io;
     const auto found = asio::ip::tcp::resolver(io).resolve(text, "", error);
-    Demand(!error, '"' + key + "\": " + text + " is no IP address and no known host name");
+    Demand(!error, Format("\"{}\": {} is no IP address and no known host name", key, text));
     address = found.begin()->endpoint().address();
   }
-  Demand(!address.is_unspecified() && !address.is_multicast(), text + " is no machine's address");
+  Demand(!address.is_unspecified() && !address.is_multicast(),
+         Format("{} is no machine's address", text));
   return address.to_string();
 }
 
@@ -85,14 +87,14 @@ Machine WayIn(const Json& node, const std::filesystem::path& folder) {
   Machine machine;
   if (form == "ssh") {
     const std::string host = PlainAt(node, form, "@._:/[]-");
-    machine.label = "ssh " + host;
+    machine.label = Format("ssh {}", host);
     machine.exec = {"ssh", "--", host};
     if (node.contains("ssh_config")) {
       machine.exec = {"ssh", "-F", folder / JsonReader(node).Text("ssh_config"), "--", host};
     }
   } else if (form == "container") {
     machine.container = PlainAt(node, form, "._-");
-    machine.label = "container " + machine.container;
+    machine.label = Format("container {}", machine.container);
     machine.exec = machine.engine = EngineOf(node);
     machine.exec.insert(machine.exec.end(),
                         {"exec", "-i", "--privileged", "--user", "0", machine.container});
@@ -185,8 +187,8 @@ Json NodesOfFile(const Json& file) {
 void AddMembers(Json file, const std::filesystem::path& folder, const char* key, const char* role,
                 ClusterFile* cluster) {
   if (!file.contains(key)) return;
-  Demand(cluster->running(), std::string("\"") + key + "\" is for a store that is \"running\"");
-  Demand(file[key].is_array(), std::string("\"") + key + "\" must be a list");
+  Demand(cluster->running(), Format("\"{}\" is for a store that is \"running\"", key));
+  Demand(file[key].is_array(), Format("\"{}\" must be a list", key));
   file["running"] = true;
   Json nodes = Json::array();
   for (const Json& entry : file[key]) {
@@ -208,20 +210,21 @@ void AddMembers(Json file, const std::filesystem::path& folder, const char* key,
     if (cluster->whole_project) std::erase_if(cluster->machines, same);
     Demand(std::ranges::none_of(cluster->machines, same) &&
                std::ranges::none_of(cluster->members, same),
-           member.label + " is named twice");
+           Format("{} is named twice", member.label));
     Demand(!cluster->machines.empty(), "no container is left for the store");
-    Demand(!member.running.is_null(), member.label + " must be \"running\"");
+    Demand(!member.running.is_null(), Format("{} must be \"running\"", member.label));
     member.role = role;
     cluster->members.push_back(std::move(member));
   }
   for (size_t i = 0; i < cluster->machines.size(); ++i) {
-    cluster->machines[i].name = "n" + std::to_string(i + 1);
+    cluster->machines[i].name = Format("n{}", i + 1);
   }
 }
 
 ClusterFile ClusterOfJson(const Json& file, const std::filesystem::path& folder) {
   const Json version = file.is_object() ? file.value("version", Json(1)) : Json(1);
-  Demand(version == 1, "it has version " + DumpJson(version) + ", and this Cleave reads version 1");
+  Demand(version == 1,
+         Format("it has version {}, and this Cleave reads version 1", DumpJson(version)));
   if (file.contains("kubernetes")) {
     Json pods = file;
     if (pods.contains("running")) pods["running"] = WithDisposablePaths(pods["running"]);
@@ -233,16 +236,16 @@ ClusterFile ClusterOfJson(const Json& file, const std::filesystem::path& folder)
   cluster.whole_project = file.contains("compose") && !file.contains("services");
   std::set<std::string> seen;
   for (const Json& node : nodes) {
-    const std::string name = "n" + std::to_string(cluster.machines.size() + 1);
+    const std::string name = Format("n{}", cluster.machines.size() + 1);
     try {
       Machine& machine = cluster.machines.emplace_back(MachineOf(node, file, folder));
       machine.name = name;
       const std::string& identity = machine.address.empty() ? machine.label : machine.address;
-      Demand(seen.insert(identity).second, identity + " is named twice");
+      Demand(seen.insert(identity).second, Format("{} is named twice", identity));
       Demand(machine.running.is_null() != cluster.running(),
              "all nodes must be \"running\", or none");
     } catch (const UsageError& error) {
-      throw UsageError("node " + name + ": " + error.what());
+      throw UsageError(Format("node {}: {}", name, error.what()));
     }
   }
   AddMembers(file, folder, "coordinators", "coordinator", &cluster);
@@ -262,9 +265,9 @@ ClusterFile ReadClusterFile(const std::filesystem::path& path) {
   try {
     return ClusterOfJson(file, absolute(path).parent_path());
   } catch (const UsageError& error) {
-    throw UsageError(
-        path.string() + ": " + error.what() + "\n  see " +
-        (file.contains("kubernetes") ? "docs/clusters.md" : "docs/reference/cluster-files.md"));
+    throw UsageError(Format(
+        "{}: {}\n  see {}", path.string(), error.what(),
+        file.contains("kubernetes") ? "docs/clusters.md" : "docs/reference/cluster-files.md"));
   }
 }
 

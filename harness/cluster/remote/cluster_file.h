@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/format.h"
 #include "harness/base/json.h"
 
 namespace cleave {
@@ -37,7 +38,7 @@ struct Machine {
   bool spared = false;    // such a member, of which faults strike only the links
 
   /// "n1 (ssh db1)".
-  std::string Title() const { return name + " (" + label + ")"; }
+  std::string Title() const { return Format("{} ({})", name, label); }
   /// It gets no agent. The others drop what they exchange with its `forwards`.
   bool IsPeer() const { return exec.empty() && !role.empty(); }
 };

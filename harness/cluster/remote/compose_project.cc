@@ -5,6 +5,8 @@
 #include <set>
 #include <sstream>
 
+#include "harness/base/format.h"
+#include "harness/base/split.h"
 #include "harness/base/words.h"
 #include "harness/cluster/remote/agent_command.h"
 #include "harness/cluster/remote/container_engine.h"
@@ -24,17 +26,15 @@ asio::awaitable<void> ListContainers(std::vector<std::string> argv, ListedContai
   const CommandResult result = co_await RunCommand(command, std::chrono::seconds(30));
   argv.resize(argv.size() - 2);
   if (!result.succeeded) {
-    throw std::runtime_error("`" + Join(argv, " ") + "` " + result.ending + ": " + result.output);
+    throw std::runtime_error(Format("`{}` {}: {}", Join(argv, " "), result.ending, result.output));
   }
-  std::istringstream lines(result.output);
-  for (std::string line; std::getline(lines, line);) {
+  for (const std::string& line : SplitLines(result.output)) {
     std::istringstream fields(line);
     std::string first, id, names;
     std::getline(std::getline(std::getline(fields, first, '='), id, '='), names);
     if (first != mark) continue;
     // The key "links" adds names such as "app/db".
-    std::istringstream each(names);
-    for (std::string name; std::getline(each, name, ',');) {
+    for (const std::string& name : SplitAt(names, ',')) {
       if (!name.contains('/')) (*found)[id] = name;
     }
   }
@@ -60,7 +60,8 @@ std::string InstalledEngine() {
 std::vector<std::string> ContainersOfProject(const std::vector<std::string>& engine,
                                              const std::string& project,
                                              const std::vector<std::string>& services) {
-  const std::string label = "label=com.docker.compose.", own = label + "project=" + project;
+  const std::string label = "label=com.docker.compose.",
+                    own = Format("{}project={}", label, project);
   ListedContainers left_out = ContainersWith(engine, {own, label + "oneoff=True"});
   if (services.empty()) {
     for (const auto& job : ContainersWith(engine, {own, "status=exited", "exited=0"})) {
@@ -69,15 +70,15 @@ std::vector<std::string> ContainersOfProject(const std::vector<std::string>& eng
   }
   std::set<std::string> all;
   for (const std::string& service : services.empty() ? std::vector<std::string>(1) : services) {
-    ListedContainers found =
-        ContainersWith(engine, {own, service.empty() ? own : label + "service=" + service});
+    ListedContainers found = ContainersWith(
+        engine, {own, service.empty() ? own : Format("{}service={}", label, service)});
     std::erase_if(found, [&](const auto& each) { return left_out.contains(each.first); });
     if (found.empty()) {
-      throw std::runtime_error(
-          Join(engine, " ") + " has no container of the Compose project " + project +
-          (service.empty()
-               ? " that runs\n  `docker compose ls` lists the projects"
-               : " and its service " + service + "\n  `docker compose ps` lists the services"));
+      throw std::runtime_error(Format(
+          "{} has no container of the Compose project {}{}", Join(engine, " "), project,
+          service.empty()
+              ? " that runs\n  `docker compose ls` lists the projects"
+              : Format(" and its service {}\n  `docker compose ps` lists the services", service)));
     }
     for (const auto& each : found) all.insert(each.second);
   }

@@ -7,6 +7,7 @@
 #include <iostream>
 #include <thread>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/cluster/network/ip_address.h"
 #include "harness/cluster/remote/agent_command.h"
@@ -71,7 +72,7 @@ std::string RankOfAddress(const std::string& address) {
 bool GuardLives(const std::filesystem::path& note) {
   std::string version, pid;
   std::ifstream(note) >> version >> pid;
-  std::ifstream command("/proc/" + pid + "/cmdline");
+  std::ifstream command(Format("/proc/{}/cmdline", pid));
   for (std::string word; std::getline(command, word, '\0');) {
     if (word == note.string()) return true;
   }
@@ -88,7 +89,7 @@ asio::awaitable<std::string> AskEngine(const Machine& machine, const char* verb)
   const ChildOptions command = UserCommand(words);
   const CommandResult result = co_await RunCommand(command, kEngineTime);
   if (result.succeeded) co_return result.output;
-  throw std::runtime_error("`" + Join(words, " ") + "` " + result.ending + ": " + result.output);
+  throw std::runtime_error(Format("`{}` {}: {}", Join(words, " "), result.ending, result.output));
 }
 
 asio::awaitable<Json> InspectContainer(const Machine& machine) {
@@ -101,7 +102,8 @@ asio::awaitable<Json> InspectContainer(const Machine& machine) {
       list[0].contains("Mounts")) {
     co_return list[0];
   }
-  throw std::runtime_error(machine.Title() + ": its engine's `inspect` describes no container");
+  throw std::runtime_error(
+      Format("{}: its engine's `inspect` describes no container", machine.Title()));
 }
 
 bool BorrowsNetwork(const Json& container) {
@@ -123,7 +125,7 @@ EngineFault::EngineFault(const Machine& machine, const std::string& id, const st
   ChildOptions command =
       UserCommand({"bash", "--norc", "-c", kGuardScript, "guard", note, id, deed,
                    std::to_string(grace.count()), RankOfAddress(machine.address)});
-  command.argv.insert(command.argv.end(), machine.engine.begin(), machine.engine.end());
+  command.argv.append_range(machine.engine);
   command.in = input.get();
   command.out = command.error = output_.get();
   guard_ = std::make_unique<ChildProcess>(command);
@@ -159,10 +161,10 @@ asio::awaitable<void> EngineFault::Said(const char* word) {
     const bool ended = !guard_->Running();
     std::string text(1 << 15, '\0');
     text.resize(std::max<ssize_t>(0, pread(output_.get(), text.data(), text.size(), 0)));
-    if (text.contains(std::string("guard: ") + word)) co_return;
+    if (text.contains(Format("guard: {}", word))) co_return;
     if (ended || looks == 0) {
-      throw std::runtime_error(title_ + ": its engine has not " + word +
-                               " the fault: " + text.substr(0, 500));
+      throw std::runtime_error(
+          Format("{}: its engine has not {} the fault: {}", title_, word, text.substr(0, 500)));
     }
     timer.expires_after(kGuardPoll);
     co_await timer.async_wait(asio::use_awaitable);
@@ -176,7 +178,8 @@ asio::awaitable<std::string> HealContainer(const Machine& machine) {
   const std::filesystem::path note = NoteOfGuard(container.at("Id").get<std::string>());
   std::string done;
   if (!exists(note)) co_return done;
-  if (GuardLives(note)) throw std::runtime_error(machine.Title() + ": another run is using it");
+  if (GuardLives(note))
+    throw std::runtime_error(Format("{}: another run is using it", machine.Title()));
   const std::string status = container.at("State").value("Status", "");
   if (status == "paused") {
     co_await AskEngine(machine, "unpause");

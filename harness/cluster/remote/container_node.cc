@@ -4,6 +4,7 @@
 #include <fstream>
 #include <iomanip>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/cluster/remote/agent/greeting.h"
 #include "harness/cluster/remote/agent_command.h"
@@ -100,9 +101,9 @@ asio::awaitable<void> ContainerNode::Rejoin() {
       co_await agent_.Reconnect();
       joined_ = started_;
       const std::string why = agent_.opened().at("lacks").value("network", "");
-      if (had_network && !why.empty()) co_return agent_.Lose("after its restart, " + why);
-      Note("started at " + started_ + " with " + Join(AddressesOfContainer(last_)) +
-           "; the network faults that are in force are restored");
+      if (had_network && !why.empty()) co_return agent_.Lose(Format("after its restart, {}", why));
+      Note(Format("started at {} with {}; the network faults that are in force are restored",
+                  started_, Join(AddressesOfContainer(last_))));
     }
     auto settle = agent_.Call("settle", nullptr);
     co_await std::move(settle);
@@ -138,7 +139,8 @@ asio::awaitable<void> ContainerNode::Settle() {
         return !busy_ && (released_ || fault_ || !agent_.absent() || status_ != "running");
       },
       [this] {
-        return wanted_.empty() ? "its engine to bring it back" : "its engine to " + wanted_;
+        return wanted_.empty() ? "its engine to bring it back"
+                               : Format("its engine to {}", wanted_);
       },
       std::chrono::minutes(2)};
   co_await agent_.WaitFor(steps);
@@ -183,7 +185,7 @@ void ContainerNode::Resume() {
 bool ContainerNode::Running() const { return status_ == "running" || status_ == "paused"; }
 
 std::string ContainerNode::ExitDescription() const {
-  return Running() ? "" : "exited with " + std::to_string(exit_code_);
+  return Running() ? "" : Format("exited with {}", exit_code_);
 }
 
 std::vector<ProcessState> ContainerNode::Processes() const {

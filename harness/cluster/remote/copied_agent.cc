@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <numeric>
 
+#include "harness/base/format.h"
 #include "harness/base/write_file.h"
 #include "harness/cluster/remote/agent_command.h"
 #include "harness/cluster/remote/container_engine.h"
@@ -54,22 +55,23 @@ asio::awaitable<std::string> CopyAgent(const Machine& machine) {
   if (container.at("State").value("Status", "") != "running") co_return "";
   const std::string name = ".cleave-agent-" + machine.name;  // Nodes may share a volume.
   const ScopedFd archive(Checked(memfd_create("agent", MFD_CLOEXEC), "memfd_create"));
-  const std::string file =
-      "/proc/" + std::to_string(getpid()) + "/fd/" + std::to_string(archive.get());
+  const std::string file = Format("/proc/{}/fd/{}", getpid(), archive.get());
   WriteFile(file, ArchiveOfProgram(name, AgentProgram()));
   std::string why = "it is read-only, and has no volume that can be written";
   for (const std::string& folder : FoldersForCopy(container)) {
     std::vector<std::string> words = {"sh", "-c", R"(exec "$@" <"$0")", file};
-    words.insert(words.end(), machine.engine.begin(), machine.engine.end());
-    words.insert(words.end(), {"cp", "-", machine.container + ":" + folder + "/"});
+    words.append_range(machine.engine);
+    words.insert(words.end(), {"cp", "-", Format("{}:{}/", machine.container, folder)});
     const ChildOptions command = UserCommand(words);
     const CommandResult result = co_await RunCommand(command, std::chrono::seconds(60));
-    if (result.succeeded) co_return folder + "/" + name;
-    why = "`cp` " + result.ending + ": " + result.output;
+    if (result.succeeded) co_return Format("{}/{}", folder, name);
+    why = Format("`cp` {}: {}", result.ending, result.output);
   }
-  throw std::runtime_error("the engine cannot copy the agent into it either: " + why +
-                           "\n  mount libexec/cleave/cleave-agent into the container, and name "
-                           "its path as \"agent\" in the cluster file");
+  throw std::runtime_error(
+      Format("the engine cannot copy the agent into it either: {}\n"
+             "  mount libexec/cleave/cleave-agent into the container, and name its path as "
+             "\"agent\" in the cluster file",
+             why));
 }
 
 }  // namespace cleave

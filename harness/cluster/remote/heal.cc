@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/cluster/remote/container_node.h"
 #include "harness/cluster/remote/kubernetes/heal_pod.h"
@@ -45,7 +46,7 @@ bool HealMachines(const ClusterFile& file, std::ostream& out) {
                        [](const Machine& member) { return !member.IsPeer(); });
   for (size_t i = 0; i < machines.size(); ++i) {
     Machine& machine = machines[i];
-    machine.name = "n" + std::to_string(i + 1);
+    machine.name = Format("n{}", i + 1);
     asio::io_context io;
     Machines visited;
     std::vector<std::string> done, failures;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/cluster/remote/kubernetes/agent_container.h"
 #include "harness/cluster/remote/node_addresses.h"
@@ -68,13 +69,13 @@ void RequireOwnAddresses(const Machines& machines) {
   for (const auto& link : machines.links) {
     const Machine& machine = link->machine();
     if (owners.emplace(machine.address, machine.Title()).second) continue;
-    throw std::runtime_error(
-        owners[machine.address] + " and " + machine.Title() + " have the same address " +
-        machine.address +
-        (machine.container.empty()
-             ? ": give each its own \"address\""
-             : ", as with network_mode: name only the store's \"services\", or give each node "
-               "its own \"address\""));
+    throw std::runtime_error(Format(
+        "{} and {} have the same address {}{}", owners[machine.address], machine.Title(),
+        machine.address,
+        machine.container.empty()
+            ? ": give each its own \"address\""
+            : ", as with network_mode: name only the store's \"services\", or give each node "
+              "its own \"address\""));
   }
 }
 
@@ -86,8 +87,9 @@ void FindController(const ClusterFile& file, Machines* machines) {
     AddOnce(source, &machines->controller);
     // The clients of a running store may have another way in.
     if (!source.empty() || file.running()) continue;
-    throw std::runtime_error("the clients run here and have no route to " + machine.address +
-                             ", the address of " + machine.Title());
+    throw std::runtime_error(
+        Format("the clients run here and have no route to {}, the address of {}", machine.address,
+               machine.Title()));
   }
 }
 
@@ -97,13 +99,13 @@ Json SessionOf(const Machines& machines, const AgentLink& link,
   static const auto kBegan = std::chrono::system_clock::now().time_since_epoch().count();
   char host[256] = {};
   gethostname(host, sizeof host - 1);
-  Json session = {{"run", "pid " + std::to_string(getpid()) + " on " +
-                              std::string(host).substr(0, 40) + ", id " + std::to_string(kBegan)},
-                  {"controller", machines.controller},
-                  {"ssh_clients", machines.ssh_clients},
-                  {"running", link.machine().running},
-                  {"directory", link.machine().directory},
-                  {"mechanisms", mechanisms}};
+  Json session = {
+      {"run", Format("pid {} on {}, id {}", getpid(), std::string(host).substr(0, 40), kBegan)},
+      {"controller", machines.controller},
+      {"ssh_clients", machines.ssh_clients},
+      {"running", link.machine().running},
+      {"directory", link.machine().directory},
+      {"mechanisms", mechanisms}};
   session["nodes"] = NodesOfSession(machines);
   for (size_t i = 0; i < machines.links.size(); ++i) {
     if (machines.links[i].get() == &link) session["node"] = i;
@@ -117,9 +119,9 @@ Json SessionOf(const Machines& machines, const AgentLink& link,
 asio::awaitable<void> CloseMachine(AgentLink& link, std::vector<std::string>* warnings) {
   const std::string left = co_await link.Close();
   if (left.empty()) co_return;
-  warnings->push_back(left +
-                      ". If it lives, it cleans up within 30 s. Otherwise run `cleave heal "
-                      "--cluster FILE`");
+  warnings->push_back(Format(
+      "{}. If it lives, it cleans up within 30 s. Otherwise run `cleave heal --cluster FILE`",
+      left));
 }
 
 }  // namespace
@@ -159,7 +161,7 @@ asio::awaitable<void> ConnectMachines(asio::io_context& io, const ClusterFile& f
   RequireOwnAddresses(*machines);
   FindController(file, machines);
   std::vector<std::string> ways_in = machines->controller;
-  ways_in.insert(ways_in.end(), machines->ssh_clients.begin(), machines->ssh_clients.end());
+  ways_in.append_range(machines->ssh_clients);
   SpareSharedAddresses(MachinesOfLinks(*machines), ways_in);
   // One machine first. Two runs that begin together would otherwise get some each, and both fail.
   AgentLink& first = *machines->links.front();

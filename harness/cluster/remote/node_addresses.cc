@@ -7,6 +7,7 @@
 #include <sstream>
 #include <tuple>
 
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/base/words.h"
 #include "harness/cluster/network/ip_address.h"
@@ -62,8 +63,8 @@ std::string MainAddress(const Machine& machine, const Json& greeting) {
   }
   if (!std::ranges::all_of(own, IsIpv6Text)) std::erase_if(own, IsIpv6Text);
   if (own.size() == 1) return own[0];
-  throw std::runtime_error(machine.Title() + " needs an \"address\" in the cluster file: it has " +
-                           (own.empty() ? "only loopback" : Join(own)));
+  throw std::runtime_error(Format("{} needs an \"address\" in the cluster file: it has {}",
+                                  machine.Title(), own.empty() ? "only loopback" : Join(own)));
 }
 
 /// A host's other interfaces may carry its storage or its management, and its further IPv4
@@ -99,8 +100,8 @@ void TakeAddresses(const Json& greeting, Machine* machine) {
   // With a wrong address, the clients would write to a stranger, and faults would cut nothing.
   if (!std::ranges::contains(own, machine->address) &&
       !asio::ip::make_address(machine->address).is_loopback()) {
-    throw std::runtime_error(machine->Title() + " does not have the address " + machine->address +
-                             ", but " + (own.empty() ? "only loopback" : Join(own)));
+    throw std::runtime_error(Format("{} does not have the address {}, but {}", machine->Title(),
+                                    machine->address, own.empty() ? "only loopback" : Join(own)));
   }
   machine->addresses = StruckAddresses(*machine, greeting);
 }

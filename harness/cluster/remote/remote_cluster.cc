@@ -3,6 +3,7 @@
 
 #include <iostream>
 
+#include "harness/base/format.h"
 #include "harness/cluster/remote/agent/channel.h"
 #include "harness/cluster/remote/container_node.h"
 #include "harness/cluster/remote/kubernetes/agent_container.h"
@@ -57,7 +58,7 @@ std::string RemoteCluster::WhyNot(const std::string& mechanism) const {
   for (const auto& link : machines_.links) {
     if (link->machine().spared && mechanism != "network" && mechanism != "packet sockets") continue;
     const std::string why = link->opened().at("lacks").value(mechanism, "");
-    if (!why.empty()) return link->machine().Title() + ": " + why;
+    if (!why.empty()) return Format("{}: {}", link->machine().Title(), why);
   }
   return "";
 }

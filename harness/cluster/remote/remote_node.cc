@@ -1,6 +1,7 @@
 // See remote_node.h.
 #include "harness/cluster/remote/remote_node.h"
 
+#include "harness/base/format.h"
 #include "harness/cluster/remote/agent/log_tail.h"
 #include "harness/cluster/remote/agent/node_messages.h"
 #include "harness/run/nodes/free_port.h"
@@ -67,9 +68,10 @@ asio::awaitable<void> RemoteNode::Guard(const std::vector<uint16_t>& ports) {
     co_await std::move(call);
   } catch (const std::runtime_error& error) {
     throw std::runtime_error(
-        error.what() +
-        std::string("\n  Without a firewall rule the server would admit everybody. "
-                    "If nobody else can reach it, say \"private\": true in the cluster file."));
+        Format("{}\n"
+               "  Without a firewall rule the server would admit everybody. If nobody else can "
+               "reach it, say \"private\": true in the cluster file.",
+               error.what()));
   }
   guarded_ = all;
 }

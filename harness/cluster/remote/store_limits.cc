@@ -5,6 +5,8 @@
 #include <iostream>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
+#include "harness/base/status.h"
 #include "harness/cluster/remote/container_node.h"
 
 namespace cleave {
@@ -47,19 +49,20 @@ Json WithMountsOfEngine(Json& container, const Json& seen) {
   return fleeting;
 }
 
-std::string WhyDataWouldVanish(const Json& running, const Json& fleeting, bool container) {
+Status CheckDataLasts(const Json& running, const Json& fleeting, bool container) {
   const auto disposable = running.value("disposable", std::vector<std::string>());
   for (const Json& mount : fleeting) {
     const std::string path = mount.value("path", ""), data = mount.value("data", "");
     const auto holds = [&](std::string_view folder) { return LiesIn(path, folder); };
     if (std::ranges::any_of(disposable, holds)) continue;
     if (data.empty() && (!container || LiesInScratchFolder(path))) continue;
-    return "its end would erase " + path + ", which is a tmpfs or otherwise temporary" +
-           (data.empty() ? "" : " and holds " + data) + ". Keep the data on a " +
-           (container ? "volume" : "disk") + ", or add \"disposable\": [\"" + path +
-           "\"] to \"running\"";
+    return std::unexpected(
+        Format("its end would erase {}, which is a tmpfs or otherwise temporary{}. Keep the data "
+               "on a {}, or add \"disposable\": [\"{}\"] to \"running\"",
+               path, data.empty() ? "" : Format(" and holds {}", data),
+               container ? "volume" : "disk", path));
   }
-  return "";
+  return {};
 }
 
 /// Only podman has CreateCommand. It hands out a new address at each start, and outside a Compose
@@ -74,19 +77,21 @@ bool GetsAnotherAddress(Json& container, const std::string& address) {
 
 }  // namespace
 
-std::string WhyNoRestart(const Machine& machine, Json container, const Json& fleeting) {
-  if (container.is_null()) return WhyDataWouldVanish(machine.running, fleeting, false);
+Status CheckRestartIsSafe(const Machine& machine, Json container, const Json& fleeting) {
+  if (container.is_null()) return CheckDataLasts(machine.running, fleeting, false);
   if (container["HostConfig"]["AutoRemove"] == true) {
-    return "it was made with --rm, so its end would delete it and its data";
+    return std::unexpected("it was made with --rm, so its end would delete it and its data");
   }
   for (const auto& [label, manager] : kReplacers) {
     if (!container["Config"]["Labels"].contains(label)) continue;
-    return std::string(manager) + " would replace it with a new container, which may lack its data";
+    return std::unexpected(
+        Format("{} would replace it with a new container, which may lack its data", manager));
   }
-  std::string why =
-      WhyDataWouldVanish(machine.running, WithMountsOfEngine(container, fleeting), true);
-  if (!why.empty() || !GetsAnotherAddress(container, machine.address)) return why;
-  return "it would start again with another address: fix one with --ip or ipv4_address";
+  const Status lasts =
+      CheckDataLasts(machine.running, WithMountsOfEngine(container, fleeting), true);
+  if (!lasts || !GetsAnotherAddress(container, machine.address)) return lasts;
+  return std::unexpected(
+      "it would start again with another address: fix one with --ip or ipv4_address");
 }
 
 asio::awaitable<void> FindStoreLimits(AgentLink& link) {
@@ -99,7 +104,9 @@ asio::awaitable<void> FindStoreLimits(AgentLink& link) {
   if (StoreIsContainer(machine) && container["HostConfig"]["Cgroups"] == "disabled") {
     link.Lacks("fault pause", "a container without a cgroup cannot be paused");
   }
-  link.Lacks("restart", WhyNoRestart(machine, container, survey.value("fleeting", Json::array())));
+  link.Lacks(
+      "restart",
+      CheckRestartIsSafe(machine, container, survey.value("fleeting", Json::array())).error_or(""));
   // A shutdown is among these, because it ends in a kill if the store is slow.
   for (const char* faults : {"fault pause", "restart"}) {
     link.Lacks(faults, survey.value("watchdog", ""));

@@ -32,7 +32,7 @@ TEST(StoreLimits, NoContainerEndsWhoseDataWouldVanish) {
   for (const Row& row : rows) {
     const Machine machine = {.running = ParseJson(row.running)};
     const std::string why =
-        WhyNoRestart(machine, ParseJson(row.container), ParseJson(row.fleeting));
+        CheckRestartIsSafe(machine, ParseJson(row.container), ParseJson(row.fleeting)).error_or("");
     EXPECT_EQ(why.empty(), *row.why == '\0') << row.container << why;
     EXPECT_THAT(why, testing::HasSubstr(row.why));
   }

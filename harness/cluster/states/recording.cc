@@ -6,6 +6,7 @@
 
 #include <ranges>
 
+#include "harness/base/format.h"
 #include "harness/cluster/states/crash_point.h"
 
 namespace cleave {
@@ -37,13 +38,13 @@ void Recording::AddFile(const LoggedFile& logged) {
   if (const NameInFolder& origin = logged.origin; origin.folder != kNoFile) {
     const FileTree& folder = files_.at(origin.folder).original;
     file.original = folder ? folder->Find(origin.name) : nullptr;
-    if (!file.original) throw std::runtime_error(origin.name + " came past the disk");
+    if (!file.original) throw std::runtime_error(Format("{} came past the disk", origin.name));
     file.link_group = file.original->link_group;
     first_names_[origin] = files_.size();
   }
   file.attributes = {{0, file.original ? file.original->attributes : logged.attributes}};
   file.times = {{0, file.original ? file.original->modified : 0}};
-  file.times.insert(file.times.end(), logged.times.begin(), logged.times.end());
+  file.times.append_range(logged.times);
   file.cached = file.durable = {{0, file.original ? file.original->bytes : FileBytes()}};
   files_.push_back(std::move(file));
 }

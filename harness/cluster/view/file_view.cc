@@ -9,6 +9,7 @@
 
 #include "harness/base/child_mounts.h"
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/runtime_files.h"
 #include "harness/cluster/view/view_mounts.h"
 #include "harness/run/faults/file_damage.h"
@@ -80,7 +81,7 @@ FileView::FileView(std::string name, const PrivateFiles& files, const fs::path& 
   try {
     if (disk_ == nullptr && !HasUserAttributes(folder_)) {
       throw OverlayRefused(errno, std::generic_category(),
-                           "extended attributes in " + folder_.string());
+                           Format("extended attributes in {}", folder_.string()));
     }
     Reset();
   } catch (const OverlayRefused& refusal) {

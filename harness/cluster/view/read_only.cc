@@ -6,13 +6,14 @@
 #include <sys/statvfs.h>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/cluster/view/view_plan.h"
 
 namespace cleave {
 
 void MakeMountReadOnly(const std::filesystem::path& point) {
-  const std::string what = "making " + point.string() + " read-only";
+  const std::string what = Format("making {} read-only", point.string());
   struct statvfs now = {};
   Checked(statvfs(point.c_str(), &now), what);
   // A user namespace may not clear these flags.

@@ -3,6 +3,7 @@
 
 #include <sys/mount.h>
 
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/cluster/view/read_only.h"
 
@@ -18,7 +19,7 @@ std::set<std::filesystem::path>& PathsWithOtherFiles() {
 
 void ReplaceFiles(const std::map<std::string, std::string>& files) {
   for (const auto& [path, other] : files) {
-    const std::string what = "replacing " + path + " for this run";
+    const std::string what = Format("replacing {} for this run", path);
     Checked(mount(other.c_str(), path.c_str(), nullptr, MS_BIND, nullptr), what);
     MakeMountReadOnly(path);
     PathsWithOtherFiles().insert(std::filesystem::canonical(path));

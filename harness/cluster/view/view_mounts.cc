@@ -14,6 +14,7 @@
 
 #include "harness/base/child_mounts.h"
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/cluster/view/read_only.h"
 #include "harness/cluster/view/replaced_files.h"
 
@@ -29,12 +30,13 @@ constexpr const char* kMountsAside = "/run";  // the view gets a new one anyway
 ScopedFd CloneOfTree(const fs::path& path) {
   const long tree =
       syscall(SYS_open_tree, AT_FDCWD, path.c_str(), kCloneTree | kWholeTree | O_CLOEXEC);
-  return ScopedFd(static_cast<int>(Checked(tree, "cloning the mount of " + path.string())));
+  return ScopedFd(
+      static_cast<int>(Checked(tree, Format("cloning the mount of {}", path.string()))));
 }
 
 void AttachTree(const ScopedFd& tree, const fs::path& path) {
   Checked(syscall(SYS_move_mount, tree.get(), "", AT_FDCWD, path.c_str(), kFromDescriptor),
-          "mounting " + path.string());
+          Format("mounting {}", path.string()));
   if (path != "/") return;
   Checked(fchdir(tree.get()), "entering the new root");
   Checked(chroot("."), "entering the new root");
@@ -42,7 +44,7 @@ void AttachTree(const ScopedFd& tree, const fs::path& path) {
 
 void MountEmptyFolder(const fs::path& path) {
   Checked(mount("tmpfs", path.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, nullptr),
-          "mounting " + path.string());
+          Format("mounting {}", path.string()));
 }
 
 void MakeMountPoint(const fs::path& path, bool folder) {
@@ -93,9 +95,7 @@ class ViewMounter {
   }
 
  private:
-  static std::string LinkTo(const ScopedFd& file) {
-    return "/proc/self/fd/" + std::to_string(file.get());
-  }
+  static std::string LinkTo(const ScopedFd& file) { return Format("/proc/self/fd/{}", file.get()); }
 
   /// Servers expect the folders that their packages have made in /run.
   static ScopedFd EmptyRunFolder() {
@@ -123,7 +123,7 @@ class ViewMounter {
       if (way == ViewPlan::kRunLink) {
         fs::create_symlink(kRunInView, mask);
       } else if (mknod(mask.c_str(), S_IFCHR, 0) != 0) {
-        throw OverlayRefused(errno, std::generic_category(), "hiding " + path.string());
+        throw OverlayRefused(errno, std::generic_category(), Format("hiding {}", path.string()));
       }
     }
   }
@@ -170,7 +170,8 @@ class ViewMounter {
     const int error = MakeOverlay(path, true);
     const auto inside = [&](const fs::path& needed) { return LiesIn(needed, path.native()); };
     if (error != 0 && (std::ranges::any_of(plan_.needed, inside) || inside(plan_.run))) {
-      throw OverlayRefused(error, std::generic_category(), "an overlay on " + path.string());
+      throw OverlayRefused(error, std::generic_category(),
+                           Format("an overlay on {}", path.string()));
     }
   }
 
@@ -204,7 +205,7 @@ class ViewMounter {
       if (is_other(status)) trees_[at->path()] = CloneOfTree("/dev/null");
     }
     if (error && error != std::errc::no_such_file_or_directory)
-      throw std::system_error(error, "looking for sockets in " + folder.string());
+      throw std::system_error(error, Format("looking for sockets in {}", folder.string()));
   }
 
   const ViewPlan& plan_;

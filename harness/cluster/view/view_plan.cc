@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/cluster/processes/machine_sockets.h"
 #include "harness/cluster/view/replaced_files.h"
@@ -76,7 +77,7 @@ class ViewPlanner {
         survey_(files.survey),
         common_(files.common) {
     const std::string unseen = WhyHiddenFromNodes(folder_);
-    if (!unseen.empty()) throw std::runtime_error("the target file " + unseen);
+    if (!unseen.empty()) throw std::runtime_error(Format("the target file {}", unseen));
     plan_.run = fs::canonical(run);
     plan_.made = files.made;
     plan_.is_volatile = common_;
@@ -121,7 +122,7 @@ class ViewPlanner {
       if (on_disk) plan_.record.on_disk.push_back(path);
     }
     for (const PathSet& paths : {runs_, shared_, kSystemFolders}) {
-      plan_.record.off_disk.insert(plan_.record.off_disk.end(), paths.begin(), paths.end());
+      plan_.record.off_disk.append_range(paths);
     }
     return std::move(plan_);
   }
@@ -129,7 +130,8 @@ class ViewPlanner {
  private:
   void Share(const fs::path& path) {
     if (std::error_code none; !exists(path, none)) {
-      throw std::runtime_error("the shared path " + path.string() + " does not exist: create it");
+      throw std::runtime_error(
+          Format("the shared path {} does not exist: create it", path.string()));
     }
     shared_.insert(fs::canonical(path));
   }
@@ -164,14 +166,15 @@ class ViewPlanner {
   }
 
   void RequireHideable(const fs::path& path) const {
-    const std::string start = "\"data_paths\" has " + plan_.record.NameOf(path) + ", which ";
+    const std::string start = Format("\"data_paths\" has {}, which ", plan_.record.NameOf(path));
     if (LiesIn(folder_, path.native())) {
-      throw std::runtime_error(start + "holds the target file: name the data in it");
+      throw std::runtime_error(Format("{}holds the target file: name the data in it", start));
     }
     if (LeadsToAny(path, runs_)) {
-      throw std::runtime_error(start + "holds this run: give --store another folder");
+      throw std::runtime_error(Format("{}holds this run: give --store another folder", start));
     }
-    if (LiesInAny(path, shared_)) throw std::runtime_error(start + "\"shared_paths\" has too");
+    if (LiesInAny(path, shared_))
+      throw std::runtime_error(Format("{}\"shared_paths\" has too", start));
   }
 
   /// Only an overlay shows the layer with the start script's files by itself.

@@ -2,13 +2,13 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <format>
 #include <iostream>
 
 #include "harness/base/consent.h"
 #include "harness/base/duration.h"
 #include "harness/base/environment.h"
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/commands/cli/commands.h"
 #include "harness/history/resource_samples.h"
@@ -29,15 +29,15 @@ struct CleanArguments {
 std::string TotalOfData(const std::vector<KeptData>& all) {
   uint64_t bytes = 0;
   for (const KeptData& data : all) bytes += data.bytes;
-  return std::format("{} of {}", ByteSize(bytes), CountOf(all.size(), "run"));
+  return Format("{} of {}", ByteSize(bytes), CountOf(all.size(), "run"));
 }
 
 void PrintKeptData(const std::vector<KeptData>& all) {
   constexpr const char* kStates[] = {" (running)", "", " (renamed since)", " (not found)"};
   for (const KeptData& data : all) {
-    std::cout << Printable(std::format("{:>9}  {}{}\n{:9}  {}\n", ByteSize(data.bytes),
-                                       data.run.string(), kStates[data.state], "",
-                                       data.folder.string()));
+    std::cout << Printable(Format("{:>9}  {}{}\n{:9}  {}\n", ByteSize(data.bytes),
+                                  data.run.string(), kStates[data.state], "",
+                                  data.folder.string()));
   }
 }
 
@@ -52,7 +52,8 @@ std::vector<KeptData> DataOlderThan(const std::string& age) {
 int FreeChosenData(const std::vector<KeptData>& chosen) {
   std::ranges::for_each(chosen, FreeKeptData);
   for (const KeptData& data : chosen) {
-    if (exists(data.folder)) throw std::runtime_error("cannot remove " + data.folder.string());
+    if (exists(data.folder))
+      throw std::runtime_error(Format("cannot remove {}", data.folder.string()));
   }
   std::cout << "Freed " << TotalOfData(chosen) << ".\n";
   return 0;
@@ -61,17 +62,18 @@ int FreeChosenData(const std::vector<KeptData>& chosen) {
 int CleanMissingRuns(const CleanArguments& arguments) {
   std::vector<KeptData> all = DataOlderThan(arguments.older_than);
   PrintKeptData(all);
-  std::cout << (all.empty() ? "No data is kept." : "Kept: " + TotalOfData(all) + ".") << std::endl;
+  std::cout << (all.empty() ? "No data is kept." : Format("Kept: {}.", TotalOfData(all)))
+            << std::endl;
   const size_t found =
       std::erase_if(all, [](const KeptData& data) { return data.state != KeptData::kMissing; });
-  const std::string clean = CleaveAsCalled() + " clean";
+  const std::string clean = Format("{} clean", CleaveAsCalled());
   if (found > 0) std::cout << "To free the data of a run: " << clean << " RUN" << std::endl;
   if (all.empty()) return 0;
   if (!arguments.yes && isatty(STDIN_FILENO) == 0) {
     std::cout << "To free that of the runs that were not found: " << clean << " --yes\n";
     return 0;
   }
-  RequireConsent({"free " + TotalOfData(all) + " that it cannot find, even if you have a copy"},
+  RequireConsent({Format("free {} that it cannot find, even if you have a copy", TotalOfData(all))},
                  arguments.yes);
   return FreeChosenData(all);
 }
@@ -82,7 +84,7 @@ int CleanNamedRuns(const CleanArguments& arguments) {
     std::error_code absent;
     const std::filesystem::path& path =
         named.emplace_back(std::filesystem::canonical(word, absent));
-    if (absent || !is_directory(path)) throw UsageError("there is no folder " + word);
+    if (absent || !is_directory(path)) throw UsageError(Format("there is no folder {}", word));
     KeepDataOfCopiedRuns(path, path);  // They may have been moved here.
   }
   std::vector<KeptData> chosen;
@@ -96,14 +98,14 @@ int CleanNamedRuns(const CleanArguments& arguments) {
     };
     const bool is_named = std::ranges::any_of(named, is_it);
     if (is_named && data.state == KeptData::kRunning)
-      throw UsageError("the run " + data.run.string() + " has not ended yet");
+      throw UsageError(Format("the run {} has not ended yet", data.run.string()));
     if (!is_named && (data.state != KeptData::kFound || std::ranges::none_of(named, holds_it)))
       continue;
     has_folder_of_runs = has_folder_of_runs || !is_named;
     chosen.push_back(data);
   }
   PrintKeptData(chosen);
-  if (has_folder_of_runs) RequireConsent({"free " + TotalOfData(chosen)}, arguments.yes);
+  if (has_folder_of_runs) RequireConsent({Format("free {}", TotalOfData(chosen))}, arguments.yes);
   return FreeChosenData(chosen);
 }
 

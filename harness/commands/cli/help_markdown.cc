@@ -3,6 +3,7 @@
 
 #include <iostream>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/commands/cli/target_help.h"
 
@@ -11,13 +12,13 @@ namespace {
 
 /// "`-m, --model TEXT`", or "`path`" for a positional argument.
 std::string MarkdownName(const CLI::Option& option) {
-  if (option.get_positional()) return "`" + option.get_name(true) + "`";
+  if (option.get_positional()) return Format("`{}`", option.get_name(true));
   std::vector<std::string> names;
   for (const std::string& name : option.get_snames()) names.push_back("-" + name);
   for (const std::string& name : option.get_lnames()) names.push_back("--" + name);
-  if (option.get_items_expected_max() == 0) return "`" + Join(names) + "`";
+  if (option.get_items_expected_max() == 0) return Format("`{}`", Join(names));
   const std::string type = option.get_type_name(), usual = option.get_default_str();
-  return "`" + Join(names) + "=" + (usual.empty() ? type.substr(0, type.find(':')) : usual) + "`";
+  return Format("`{}={}`", Join(names), usual.empty() ? type.substr(0, type.find(':')) : usual);
 }
 
 void PrintMarkdownGroup(const CLI::App& command, const std::string& group) {
@@ -43,7 +44,7 @@ void PrintMarkdownGroup(const CLI::App& command, const std::string& group) {
 void PrintMarkdownCommands(const CLI::App& parent, const std::string& path) {
   const auto shown = [](const CLI::App* command) { return !command->get_group().empty(); };
   for (const CLI::App* command : parent.get_subcommands(shown)) {
-    const std::string name = path + " " + command->get_name();
+    const std::string name = Format("{} {}", path, command->get_name());
     std::cout << "\n## " << name << "\n\n" << command->get_description() << ".\n";
     for (const std::string& group : command->get_groups()) PrintMarkdownGroup(*command, group);
     PrintMarkdownCommands(*command, name);

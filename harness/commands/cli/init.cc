@@ -8,6 +8,7 @@
 #include <map>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 #include "harness/base/suggest.h"
 #include "harness/base/user_json.h"
@@ -71,11 +72,13 @@ void RequireStoreName(const std::string& name) {
   const auto allowed = [&](char c) { return plain(c) || c == '.' || c == '_' || c == '-'; };
   if (name.empty() || name.size() > 64 || !plain(name[0]) ||
       !std::all_of(name.begin(), name.end(), allowed)) {
-    throw UsageError("'" + name + "' cannot name a store: use up to 64 letters, digits, '.', '_' " +
-                     "and '-', and begin with a letter or digit");
+    throw UsageError(
+        Format("'{}' cannot name a store: use up to 64 letters, digits, '.', '_' and '-', and "
+               "begin with a letter or digit",
+               name));
   }
   if (name == "suite" || name == "package" || name.ends_with(".schema")) {
-    throw UsageError(name + ".json has another meaning: choose another name");
+    throw UsageError(Format("{}.json has another meaning: choose another name", name));
   }
 }
 
@@ -83,7 +86,7 @@ std::string FilledTemplate(const std::string& name,
                            const std::map<std::string, std::string>& words) {
   const std::filesystem::path file = TargetsFolder() / "clients/template" / name;
   std::string text = ContentOfFile(file);
-  if (text.empty()) throw std::runtime_error("cannot read " + file.string());
+  if (text.empty()) throw std::runtime_error(Format("cannot read {}", file.string()));
   for (const auto& [mark, word] : words) {
     for (size_t at = 0; (at = text.find(mark, at)) != std::string::npos; at += word.size()) {
       text.replace(at, mark.size(), word);
@@ -96,17 +99,17 @@ std::string FilledTemplate(const std::string& name,
 void WriteNewFiles(const std::filesystem::path& folder,
                    const std::map<std::string, std::string>& files) {
   if (exists(folder) && !is_directory(folder)) {
-    throw UsageError(folder.string() + " exists and is no folder: choose another name");
+    throw UsageError(Format("{} exists and is no folder: choose another name", folder.string()));
   }
   for (const auto& [name, text] : files) {
     if (!exists(symlink_status(folder / name))) continue;
-    throw UsageError((folder / name).string() + " exists already, so nothing was written");
+    throw UsageError(Format("{} exists already, so nothing was written", (folder / name).string()));
   }
   for (const auto& [name, text] : files) {
     create_directories((folder / name).parent_path());
     std::ofstream out(folder / name);
     out << text << std::flush;
-    if (!out) throw std::runtime_error("cannot write " + (folder / name).string());
+    if (!out) throw std::runtime_error(Format("cannot write {}", (folder / name).string()));
     std::cout << "wrote " << (folder / name).string() << "\n";
   }
 }
@@ -142,7 +145,7 @@ int InitStore(const InitArguments& arguments) {
             << " test " << (folder / name).string() << ".json --time-limit 10s\n  "
             << CleaveAsCalled() << " suite " << (folder / "suite.json").string()
             << "\nThen put your server into \"start\", and your "
-            << (client.empty() ? "requests into \"client\"" : "driver into " + client)
+            << (client.empty() ? "requests into \"client\"" : Format("driver into {}", client))
             << ": see docs/your-own-client.md.\n";
   return 0;
 }
@@ -156,8 +159,10 @@ int InitWorkload(const InitArguments& arguments) {
     throw UsageError("--workload takes --language python or javascript");
   }
   if (!python && arguments.language != "javascript") {
-    throw UsageError("--workload takes --language python or javascript; a workload in " +
-                     arguments.language + " speaks workloads/own/protocol.md itself");
+    throw UsageError(
+        Format("--workload takes --language python or javascript; a workload in {} speaks "
+               "workloads/own/protocol.md itself",
+               arguments.language));
   }
   const std::string name = python ? "orders.py" : "orders.js";
   const std::map<std::string, std::string> words = {{"@NAME@", folder.filename()},
@@ -169,10 +174,10 @@ int InitWorkload(const InitArguments& arguments) {
   if (!python) files["package.json"] = "{\"private\": true, \"type\": \"commonjs\"}\n";
   WriteNewFiles(folder, files);
   const std::string test =
-      CleaveAsCalled() + " test postgres --workload " + (folder / name).string();
+      Format("{} test postgres --workload {}", CleaveAsCalled(), (folder / name).string());
   std::cout << "\nIt books the seats of a flight in PostgreSQL, and needs a driver: "
             << (python ? "pip install psycopg2-binary,\nor Debian's python3-psycopg2"
-                       : "npm install pg,\nin " + folder.string())
+                       : Format("npm install pg,\nin {}", folder.string()))
             << ". The first of these runs overbooks, and the second does not:\n  " << test
             << " --isolation repeatable-read --time-limit 10s\n  " << test
             << " --isolation serializable --time-limit 10s\nThen put in your own transactions and "
@@ -218,9 +223,9 @@ int InitFromReadme(const InitArguments& arguments) {
   }
   const int code = InitFromCommands(arguments.folder, given, plan_of);
   if (code != 0 || arguments.readme.client.empty()) return code;
-  std::cout << Wrapped("Its client has these workloads for --workload: " +
-                       Join(WorkloadsOfFile(arguments.folder + ".json")) +
-                       ". A run says if the store refuses one.\n");
+  std::cout << Wrapped(Format(
+      "Its client has these workloads for --workload: {}. A run says if the store refuses one.\n",
+      Join(WorkloadsOfFile(arguments.folder + ".json"))));
   return 0;
 }
 

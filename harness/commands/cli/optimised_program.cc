@@ -7,6 +7,7 @@
 #include <iostream>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 
 namespace cleave {
@@ -45,7 +46,7 @@ void RememberLauncher(const std::vector<std::string>& words) {
   unsetenv("CLEAVE_LAUNCHER");
   if (launcher.empty() || EnvironmentVariable("CLEAVE_OPTIMISE") == "1") return;
   LauncherCommand() = {"bash", launcher};
-  LauncherCommand().insert(LauncherCommand().end(), words.begin(), words.end());
+  LauncherCommand().append_range(words);
 }
 
 void RequireOptimisedProgram(const std::string& because) {
@@ -55,7 +56,7 @@ void RequireOptimisedProgram(const std::string& because) {
   std::vector<char*> arguments;
   for (std::string& word : LauncherCommand()) arguments.push_back(word.data());
   arguments.push_back(nullptr);
-  Checked(execvp(arguments[0], arguments.data()), "starting " + LauncherCommand()[1]);
+  Checked(execvp(arguments[0], arguments.data()), Format("starting {}", LauncherCommand()[1]));
 }
 
 void RequireSpeedFor(const std::vector<std::string>& paths) {

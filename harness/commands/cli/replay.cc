@@ -1,6 +1,7 @@
 // cleave replay: repeats a run with its faults by role, and counts how often it fails.
 #include <iostream>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/base/write_file.h"
@@ -24,17 +25,17 @@ namespace {
 std::string ReplayResult(const RunAttempt& attempt) {
   std::set<std::string> names;
   for (const SeenAnomaly& seen : attempt.anomalies) names.insert(seen.name);
-  if (!names.empty()) return "invalid (" + Join({names.begin(), names.end()}) + ")";
+  if (!names.empty()) return Format("invalid ({})", Join({names.begin(), names.end()}));
   if (attempt.judgement.verdict == Verdict::kValid) return "valid";
   if (!attempt.judgement.judged && attempt.error.empty()) return "not judged";
-  return (attempt.error.empty() ? attempt.judgement.Word() : attempt.error) + " (" +
-         Shorten(WhatHappened(attempt.reason), 200) + ")";
+  return Format("{} ({})", attempt.error.empty() ? attempt.judgement.Word() : attempt.error,
+                Shorten(WhatHappened(attempt.reason), 200));
 }
 
 std::string ReplayEnding(ReplayEnds ends, size_t done, size_t planned) {
-  std::string text = "failed " + Grouped(ends[TrialEnd::kFailed]) + " of " + Grouped(done);
+  std::string text = Format("failed {} of {}", Grouped(ends[TrialEnd::kFailed]), Grouped(done));
   const auto add = [&text](size_t count, const char* what) {
-    if (count > 0) text += "; " + Grouped(count) + " " + what;
+    if (count > 0) text += Format("; {} {}", Grouped(count), what);
   };
   add(ends[TrialEnd::kOther], "more showed only other anomalies");
   add(ends[TrialEnd::kUndecided], "undecided");
@@ -112,17 +113,18 @@ class Replays {
       const auto seen = std::ranges::find_first_of(attempt.anomalies, wanted, repeats);
       if (seen != attempt.anomalies.end()) failures.push_back(NeedsOfFailure(attempt, *seen));
       if (end == TrialEnd::kUndecided && !attempt.anomalies.empty()) {
-        return say("  " + folder + attempt.directory + ": undecided (" + attempt.anomalies[0].name +
-                   " beside other runs, which a repetition alone did not confirm)");
+        return say(Format(
+            "  {}{}: undecided ({} beside other runs, which a repetition alone did not confirm)",
+            folder, attempt.directory, attempt.anomalies[0].name));
       }
       all.Add(attempt);
-      anomalies.insert(anomalies.end(), attempt.anomalies.begin(), attempt.anomalies.end());
+      anomalies.append_range(attempt.anomalies);
       const Json target = TargetOfRun(directory_.path() / attempt.directory);
       if (attempt.judgement.judged) fingerprints.insert(TextAt(At(target, "build"), "fingerprint"));
       const std::filesystem::path report = directory_.path() / attempt.directory / "report.html";
       if (end == TrialEnd::kFailed) example = report;
       if (!attempt.anomalies.empty()) all.report = example.empty() ? report.string() : example;
-      say("  " + folder + attempt.directory + ": " + ReplayResult(attempt));
+      say(Format("  {}{}: {}", folder, attempt.directory, ReplayResult(attempt)));
     };
     return options;
   }
@@ -144,8 +146,8 @@ int CountFailures(const Original& original, const Rerun& rerun, SuiteConsole& co
                   const Replays::Say& say) {
   const size_t planned = rerun.limits.fresh_runs;
   Replays replays(rerun, rerun.trials, original.replay, "", say);
-  say("The run was " + ReplayResult(original.result) + ". Replaying it " +
-      CountOf(planned, "time") + ": " + SizeInWords(original.replay) + ".");
+  say(Format("The run was {}. Replaying it {}: {}.", ReplayResult(original.result),
+             CountOf(planned, "time"), SizeInWords(original.replay)));
   try {
     MeasureFresh(original.replay, replays.trials(), rerun.limits);
   } catch (const std::runtime_error& error) {
@@ -153,9 +155,9 @@ int CountFailures(const Original& original, const Rerun& rerun, SuiteConsole& co
   }
 
   const size_t runs = replays.trials().runs();
-  PrintFitted(console, ReplayEnding(replays.ends, runs, planned) +
-                           "  runs: " + rerun.output.string() + "\n");
-  if (!replays.example.empty()) PrintFitted(console, "  report: " + replays.example + "\n");
+  PrintFitted(console, Format("{}  runs: {}\n", ReplayEnding(replays.ends, runs, planned),
+                              rerun.output.string()));
+  if (!replays.example.empty()) PrintFitted(console, Format("  report: {}\n", replays.example));
   if (replays.example.empty() && runs > 0 && !original.result.anomalies.empty()) {
     say("  A rare failure may still be there: `cleave shrink` tries harder to bring it back.");
   }
@@ -183,8 +185,10 @@ Json ComparisonJson(const FixVerdict& verdict, Replays& old_build, Replays& new_
 void RefuseSameBuild(const Replays& old_build, const Replays& new_build) {
   for (const std::string& fingerprint : new_build.fingerprints) {
     if (fingerprint.empty() || !old_build.fingerprints.contains(fingerprint)) continue;
-    throw UsageError("--compare needs a new build, but both ran the same programs (fingerprint " +
-                     fingerprint + "), and no option of the store differs");
+    throw UsageError(
+        Format("--compare needs a new build, but both ran the same programs (fingerprint {}), and "
+               "no option of the store differs",
+               fingerprint));
   }
 }
 
@@ -192,7 +196,7 @@ void RefuseSameBuild(const Replays& old_build, const Replays& new_build) {
 std::string OtherFailureInWords(const Original& original, const Replays& old_build,
                                 const Replays& new_build) {
   std::vector<SeenAnomaly> known = original.result.anomalies;
-  known.insert(known.end(), old_build.anomalies.begin(), old_build.anomalies.end());
+  known.append_range(old_build.anomalies);
   const auto is_known = [&known](const SeenAnomaly& seen) {
     return std::ranges::any_of(known, [&seen](const SeenAnomaly& old) {
       return RepeatsFailure(old, seen) && IsWriteThatStaysAway(old) == IsWriteThatStaysAway(seen);
@@ -201,15 +205,16 @@ std::string OtherFailureInWords(const Original& original, const Replays& old_bui
   if (new_build.anomalies.empty() || std::ranges::any_of(new_build.anomalies, is_known)) return "";
   const SeenAnomaly& first = new_build.anomalies[0];
   const bool same_kind = std::ranges::contains(known, first.kind, &SeenAnomaly::kind);
-  return (same_kind ? "The new build shows the same anomaly in another form:\n    "
-                    : "The new build fails in another way:\n    ") +
-         Printable(first.name + ": " + SentenceOf(first)) + "\n";
+  return Format("{}    {}\n",
+                same_kind ? "The new build shows the same anomaly in another form:\n"
+                          : "The new build fails in another way:\n",
+                Printable(Format("{}: {}", first.name, SentenceOf(first))));
 }
 
 /// What the user can do if the comparison cannot tell.
 std::string AdviceOnComparison(const FixVerdict& verdict, bool out_of_budget) {
   if (verdict.answer != FixVerdict::kCannotTell || SuiteConsole::Interrupted()) return "";
-  if (verdict.runs_needed > 0) return ": --runs " + std::to_string(verdict.runs_needed);
+  if (verdict.runs_needed > 0) return Format(": --runs {}", verdict.runs_needed);
   return out_of_budget ? ". Raise --budget, or lower --jobs on a busy machine" : "";
 }
 
@@ -253,10 +258,10 @@ int CompareBuilds(const Original& original, const Rerun& rerun, bool until_clear
   options.repeats_alone = false;  // Only its recorded failure counts.
   Replays old_build(rerun, options, original.replay, "old/", say);
   old_build.trials().EndRunsEarly();
-  say("The run was " + ReplayResult(original.result) + ". Replaying it " +
-      (until_clear ? "on each build until the answer is clear"
-                   : CountOf(rerun.limits.fresh_runs, "time") + " on each build") +
-      ": " + SizeInWords(original.brief.value_or(original.replay)) + ".");
+  say(Format("The run was {}. Replaying it {}: {}.", ReplayResult(original.result),
+             until_clear ? "on each build until the answer is clear"
+                         : Format("{} on each build", CountOf(rerun.limits.fresh_runs, "time")),
+             SizeInWords(original.brief.value_or(original.replay))));
   FixComparison comparison{until_clear ? 0 : rerun.limits.fresh_runs, rerun.limits.jobs};
   bool cut = false;
   try {
@@ -275,12 +280,12 @@ int CompareBuilds(const Original& original, const Rerun& rerun, bool until_clear
     return ReplayEnding(build.ends, done, cut ? std::max(done, planned) : done);
   };
   PrintFitted(console, OtherFailureInWords(original, old_build, new_build));
-  PrintFitted(console, "old build: " + ending(comparison.old_build) +
-                           "new build: " + ending(comparison.new_build) + verdict.Word() + ": " +
-                           verdict.reason + AdviceOnComparison(verdict, cut) +
-                           "\n  runs: " + rerun.output.string() + "\n");
+  PrintFitted(console,
+              Format("old build: {}new build: {}{}: {}{}\n  runs: {}\n",
+                     ending(comparison.old_build), ending(comparison.new_build), verdict.Word(),
+                     verdict.reason, AdviceOnComparison(verdict, cut), rerun.output.string()));
   CommandEnd& all = new_build.all;
-  if (!all.report.empty()) PrintFitted(console, "  report: " + all.report.string() + "\n");
+  if (!all.report.empty()) PrintFitted(console, Format("  report: {}\n", all.report.string()));
   all.exit_code = verdict.answer == FixVerdict::kFixed ? 0 : 2;
   if (verdict.answer == FixVerdict::kCannotTell) all.seen.reason = verdict.reason;
   if (new_build.ends[TrialEnd::kError] > 0) all.exit_code = kEnvironment;
@@ -312,7 +317,7 @@ void PreferShrunkTest(bool quiet, Original* original) {
   original->brief.reset();
   original->as_run = shrunk.as_run;
   std::vector<SeenAnomaly>& wanted = original->result.anomalies;
-  wanted.insert(wanted.end(), shrunk.result.anomalies.begin(), shrunk.result.anomalies.end());
+  wanted.append_range(shrunk.result.anomalies);
   if (!quiet) std::cerr << "cleave: note: using the shrunk test in " << folder.string() << "\n";
 }
 

@@ -3,6 +3,7 @@
 
 #include <iostream>
 
+#include "harness/base/format.h"
 #include "harness/base/shared_text.h"
 #include "harness/cluster/processes/private_namespaces.h"
 #include "harness/commands/cli/rerun.h"
@@ -24,10 +25,12 @@ Plan PlanOfStates(const RerunArguments& arguments, const TestOptions& recorded) 
   const auto judging = recorded.dump.empty() ? &TestOptions::check : &TestOptions::dump;
   for (const auto& [option, text] : changes.given()) {
     if (option->Sets(judging) || option->Sets(&TestOptions::folder)) continue;
-    RefuseRunWithStates(arguments.run, "a replay only checks the kept states, so --" +
-                                           option->name + " would change nothing");
+    RefuseRunWithStates(
+        arguments.run,
+        Format("a replay only checks the kept states, so --{} would change nothing", option->name));
   }
-  if (recorded.command.size() < 3) throw UsageError(arguments.run + " has no recorded command");
+  if (recorded.command.size() < 3)
+    throw UsageError(Format("{} has no recorded command", arguments.run));
   const TestRequest stored = ParseTestWords({recorded.command.begin() + 2, recorded.command.end()});
   const auto executed = [&](const GivenOption& given) {
     return given.option->Sets(judging) && !changes.Mentions(given);
@@ -46,14 +49,14 @@ bool IsRunWithStates(const std::filesystem::path& run) {
 
 void RefuseRunWithStates(const std::filesystem::path& run, const std::string& why) {
   const std::optional<TestRecord> test = TestRecordFromJson(ReadJson(run / "test.json"));
-  throw UsageError(why + (test ? ". To test the program again:\n  " +
-                                     Printable(CommandLine(test->options.command))
+  throw UsageError(why + (test ? Format(". To test the program again:\n  {}",
+                                        Printable(CommandLine(test->options.command)))
                                : ""));
 }
 
 int ReplayStates(const RerunArguments& arguments) {
   const RecordedRun run = ReadRun(arguments.run);
-  if (!IsRunOnDirectory(run)) throw UsageError(arguments.run + " has no test.json");
+  if (!IsRunOnDirectory(run)) throw UsageError(Format("{} has no test.json", arguments.run));
   if (arguments.compare || arguments.on_failure == "hold") {
     RefuseRunWithStates(run.directory, "a kept state has neither a build to compare nor a server");
   }
@@ -83,8 +86,8 @@ int ReplayStates(const RerunArguments& arguments) {
       failed += check.Refutes(/*asks_store=*/false) || !difference.empty();
       passed += check.Succeeded() && difference.empty();
       const std::string ending = check.Succeeded() ? "passed." : check.Ending() + check.Quote();
-      text += "  " + headlines[number++ % kept] + "\n    " +
-              (difference.empty() ? "The check " + ending : difference) + "\n";
+      text += Format("  {}\n    {}\n", headlines[number++ % kept],
+                     difference.empty() ? Format("The check {}", ending) : difference);
     }
     if (arguments.quiet) text.clear();
     std::cout << Printable(text) << "The check failed on " << failed << " of "

@@ -8,6 +8,7 @@
 
 #include "harness/base/consent.h"
 #include "harness/base/duration.h"
+#include "harness/base/format.h"
 #include "harness/base/piped.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
@@ -36,19 +37,21 @@ namespace fs = std::filesystem;
 void RequireOutsideOf(const fs::path& run, const fs::path& output) {
   const fs::path full = fs::weakly_canonical(fs::absolute(output));
   if (*full.lexically_relative(run).begin() == "..") return;
-  throw UsageError(output.string() +
-                   " lies in the run, which stays as it is: choose another --output");
+  throw UsageError(
+      Format("{} lies in the run, which stays as it is: choose another --output", output.string()));
 }
 
 /// Plans the replay, with its schedule in memory.
 Plan PlanOfOriginal(const Original& original, Redactor* redact) {
   const std::string& target = original.request.options().target;
   if (IsPiped(target) || (target.ends_with(".json") && !fs::exists(target))) {
-    throw UsageError("the run's target file " + target +
-                     " is gone. Run this in its checkout, or name it at the end: -- --target FILE");
+    throw UsageError(
+        Format("the run's target file {} is gone. Run this in its checkout, or name it at the end: "
+               "-- --target FILE",
+               target));
   }
   const ScopedFd schedule(Checked(memfd_create("schedule", MFD_CLOEXEC), "memfd_create"));
-  const std::string file = "/dev/fd/" + std::to_string(schedule.get());
+  const std::string file = Format("/dev/fd/{}", schedule.get());
   WriteFile(file, ScheduleText(original.replay));
   Suite suite;
   SuiteTest& test = suite.tests.emplace_back();
@@ -58,10 +61,11 @@ Plan PlanOfOriginal(const Original& original, Redactor* redact) {
   } catch (const UsageError& error) {
     const bool found = OnMachines(original.request.options()) &&
                        std::ranges::contains(original.words, "--failovers");
-    throw UsageError(std::string("cannot repeat the run: ") + error.what() +
-                     (found ? "\n  if --failovers found the coordinators, name them in the cluster "
-                              "file: see docs/failovers.md"
-                            : ""));
+    throw UsageError(
+        Format("cannot repeat the run: {}{}", error.what(),
+               found ? "\n  if --failovers found the coordinators, name them in the cluster "
+                       "file: see docs/failovers.md"
+                     : ""));
   }
   *redact = suite.redact;
   return PlanOfRequest(test.request);
@@ -74,7 +78,8 @@ void ChooseWorkloadOfRun(bool yes, Original* original) {
   if (!IsWorkloadPath(file)) return;
   const auto stored = StoredWorkloadFile(original->directory);
   if (stored && !IsUnchanged(*stored, file)) file = stored->path;
-  RequireConsent({"execute the code of the run's workload, " + Printable(file.string())}, yes);
+  RequireConsent({Format("execute the code of the run's workload, {}", Printable(file.string()))},
+                 yes);
   original->request.Set(&TestOptions::workload, file);
 }
 
@@ -111,9 +116,10 @@ std::string HelpOfChanges() {
   for (const TestOption& row : TestOptionTable()) {
     if (row.Is(TestOption::kEachRun)) own.push_back("--" + row.name);
   }
-  return "after --: options of `cleave test` that replace the run's, such as --bin, --set or "
-         "--target; an empty value removes one; these are set for each run, and cannot be given: " +
-         Join(own);
+  return Format(
+      "after --: options of `cleave test` that replace the run's, such as --bin, --set or "
+      "--target; an empty value removes one; these are set for each run, and cannot be given: {}",
+      Join(own));
 }
 
 /// Runs mostly wait, so there may be more than cores.
@@ -137,11 +143,11 @@ void TakeCommandsOfRun(const fs::path& run, const TestRequest& executed, bool ye
   std::vector<std::string> actions, names;
   for (const auto line : kShellLines) {
     if (!executed.Has(line)) continue;
-    actions.push_back("execute the run's --" + TestOptionOf(line).name + ", " +
-                      Printable(executed.Text(line)));
+    actions.push_back(Format("execute the run's --{}, {}", TestOptionOf(line).name,
+                             Printable(executed.Text(line))));
   }
   for (const auto& [name, value] : missing.known) names.push_back(Printable(name));
-  if (!names.empty()) actions.push_back("set the run's variables " + Join(names));
+  if (!names.empty()) actions.push_back(Format("set the run's variables {}", Join(names)));
   if (!missing.unknown.empty()) {
     const auto end = std::ranges::next(missing.unknown.begin(), kMostNamed, missing.unknown.end());
     std::cerr
@@ -174,9 +180,10 @@ void AddRerunOptions(CLI::App* command, RerunArguments* a) {
                    "runs at once (default: 4; always 1 with --connect or --cluster)")
       ->check(CLI::Range(1, 256));
   command
-      ->add_option("--output", a->output,
-                   "a new or empty directory (default: store/" + command->get_name() +
-                       "/<UTC time>, in the run's --store)")
+      ->add_option(
+          "--output", a->output,
+          Format("a new or empty directory (default: store/{}/<UTC time>, in the run's --store)",
+                 command->get_name()))
       ->type_name("DIR");
   command->add_flag("--yes,-y", a->yes,
                     "do not ask before touching other machines or a running store, or before "
@@ -197,7 +204,8 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
   RequireOutsideOf(original->directory, rerun.output);
   if (!dated && fs::exists(rerun.output) &&
       !(fs::is_directory(rerun.output) && fs::is_empty(rerun.output))) {
-    throw UsageError(arguments.output + " is not an empty directory: choose another --output");
+    throw UsageError(
+        Format("{} is not an empty directory: choose another --output", arguments.output));
   }
   const TestRequest changes = ParseTestChanges(arguments.changes);
   const TestRequest stored = ParseTestWords(original->words);
@@ -215,7 +223,8 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
                     arguments.yes);
   if (const std::string beside = original->request.options().beside;
       IsWorkloadPath(beside) && !changes.Has(&TestOptions::beside)) {
-    RequireConsent({"execute the code of the run's requests, " + Printable(beside)}, arguments.yes);
+    RequireConsent({Format("execute the code of the run's requests, {}", Printable(beside))},
+                   arguments.yes);
   }
   if (!original->request.options().requests.empty() && !changes.Has(&TestOptions::requests)) {
     RequireConsent({"send the requests in the run's file, which can execute code"}, arguments.yes);
@@ -245,7 +254,7 @@ Rerun PrepareRerun(const std::string& command, const RerunArguments& arguments,
   if (original->shared) {
     std::vector<std::string> actions = ActionsOf(plan);
     const std::string line = CommandLine(original->request.Words());
-    actions.insert(actions.begin(), Printable(rerun.redact("test many times: " + line)));
+    actions.insert(actions.begin(), Printable(rerun.redact(Format("test many times: {}", line))));
     RequireConsent(actions, arguments.yes);
   }
   rerun.limits = {RerunJobs(arguments, original->shared), static_cast<double>(budget) / 1e9,

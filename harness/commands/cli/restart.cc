@@ -2,6 +2,7 @@
 #include <iostream>
 
 #include "harness/base/consent.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/commands/cli/commands.h"
@@ -29,8 +30,9 @@ int RestartRun(const RerunArguments& arguments, std::string from) {
   const TestOptions recorded = ParseTestWords(original.words).options();
   if (copies.empty() || !IsLocal(recorded)) {
     throw UsageError(
-        arguments.run + " has no data of its servers. Only runs on local nodes keep " +
-        "it, on the machine where they ran. A valid run keeps it only with --keep-data");
+        Format("{} has no data of its servers. Only runs on local nodes keep it, on the machine "
+               "where they ran. A valid run keeps it only with --keep-data",
+               arguments.run));
   }
   if (from.empty()) from = copies.back();
   if (!std::ranges::contains(copies, from)) throw UsageError(UnknownWord("copy", from, copies));

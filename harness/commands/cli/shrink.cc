@@ -4,6 +4,7 @@
 #include <iostream>
 #include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/commands/cli/commands.h"
 #include "harness/commands/cli/replay_states.h"
@@ -23,7 +24,7 @@ namespace {
 
 int NothingToShrink(const std::string& run, const Judgement& judgement) {
   if (!judgement.judged) {
-    throw UsageError(run + " has no verdict. Judge it first: cleave check " + run);
+    throw UsageError(Format("{} has no verdict. Judge it first: cleave check {}", run, run));
   }
   std::cout << "The run is " << judgement.Word() << ": it has no anomaly to shrink.\n";
   return judgement.verdict == Verdict::kValid ? 0 : 2;
@@ -33,10 +34,11 @@ int NothingToShrink(const std::string& run, const Judgement& judgement) {
 void ShowShrinking(const Original& original, const std::string& budget, Rerun* rerun) {
   constexpr double kSilence = 30;
   const size_t played = original.rounds.size();
-  const std::string rounds = played > 0 ? " Its storm had " + CountOf(played, "round") + "." : "";
-  std::cerr << LinesForTerminal("Shrinking " + Printable(original.result.anomalies[0].name) +
-                                    " for up to " + budget + ", from " +
-                                    SizeInWords(original.as_run) + "." + rounds + "\n",
+  const std::string rounds =
+      played > 0 ? Format(" Its storm had {}.", CountOf(played, "round")) : "";
+  std::cerr << LinesForTerminal(Format("Shrinking {} for up to {}, from {}.{}\n",
+                                       Printable(original.result.anomalies[0].name), budget,
+                                       SizeInWords(original.as_run), rounds),
                                 STDERR_FILENO);
   const auto silent = std::make_shared<Stopwatch>();
   const auto say = [silent, age = Stopwatch()](const std::string& text) {
@@ -46,15 +48,15 @@ void ShowShrinking(const Original& original, const std::string& budget, Rerun* r
     *silent = Stopwatch();
   };
   rerun->limits.on_step = [say](const ShrinkStep& step) {
-    say(step.scenario.change + ": " + SizeInWords(step.scenario) + "; failed " +
-        std::to_string(step.tally.failed) + " of " + std::to_string(step.tally.runs));
+    say(Format("{}: {}; failed {} of {}", step.scenario.change, SizeInWords(step.scenario),
+               step.tally.failed, step.tally.runs));
   };
   rerun->trials.on_result = [say, silent, all = FailureTally()](TrialEnd end,
                                                                 const RunAttempt&) mutable {
     ++all.runs;
     all.failed += end == TrialEnd::kFailed;
     if (silent->seconds() < kSilence) return;
-    say(CountOf(all.runs, "run") + " so far, " + std::to_string(all.failed) + " with the anomaly");
+    say(Format("{} so far, {} with the anomaly", CountOf(all.runs, "run"), all.failed));
   };
 }
 

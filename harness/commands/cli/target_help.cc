@@ -1,6 +1,8 @@
 // See target_help.h.
 #include "harness/commands/cli/target_help.h"
 
+#include "harness/base/format.h"
+#include "harness/base/split.h"
 #include "harness/base/suggest.h"
 #include "harness/plan/plan.h"
 #include "targets/registry.h"
@@ -22,12 +24,12 @@ std::shared_ptr<const TargetInfo> TargetAskedAbout(const CLI::App& command) {
 }
 
 std::string ChoicesOfFlag(const TargetFlag& flag) {
-  return (flag.any.empty() ? Join(flag.values, "|") : flag.any) +
-         " (default: " + flag.values.front() + ")";
+  return Format("{} (default: {})", flag.any.empty() ? Join(flag.values, "|") : flag.any,
+                flag.values.front());
 }
 
 void ShowOnlyOptionsOf(const TargetInfo& target, CLI::App* command) {
-  const std::string own = "Options of " + target.name;
+  const std::string own = Format("Options of {}", target.name);
   // CLI11 hides an option without a group.
   for (CLI::Option* option : command->get_options()) {
     if (option->get_group() == kTargetFlagsGroup) option->group("");
@@ -35,20 +37,21 @@ void ShowOnlyOptionsOf(const TargetInfo& target, CLI::App* command) {
   std::vector<std::string> settings, bugs;
   for (const TargetFlag& flag : target.flags) {
     if (IsSetting(target, flag.name)) {
-      settings.push_back(flag.name + "=" +
-                         (flag.summary.empty() ? ChoicesOfFlag(flag) : "VALUE: " + flag.summary));
+      settings.push_back(
+          Format("{}={}", flag.name,
+                 flag.summary.empty() ? ChoicesOfFlag(flag) : "VALUE: " + flag.summary));
     } else if (CLI::Option* option = command->get_option_no_throw("--" + flag.name)) {
       option->group(own)->description(flag.summary +
                                       (flag.values.empty() ? "" : ": " + ChoicesOfFlag(flag)));
     }
   }
   bugs.reserve(target.bugs.size());
-  for (const TargetBug& bug : target.bugs) bugs.push_back(bug.name + ": " + bug.summary);
+  for (const TargetBug& bug : target.bugs) bugs.push_back(Format("{}: {}", bug.name, bug.summary));
   const auto offer = [&](const char* name, const std::string& meaning,
                          const std::vector<std::string>& choices) {
     CLI::Option* option = command->get_option(name);
     option->group(choices.empty() ? "" : own);
-    option->description(meaning + ":\n  " + Join(choices, "\n  "));
+    option->description(Format("{}:\n  {}", meaning, Join(choices, "\n  ")));
   };
   offer("--set", "change a setting; may be repeated", settings);
   offer("--bug", "switch on a seeded bug", bugs);
@@ -60,8 +63,8 @@ void ShowOnlyOptionsOf(const TargetInfo& target, CLI::App* command) {
     faults.append("\n  ").append(action.name).append(": ").append(action.summary);
   }
   nemesis->description(faults);
-  command->description("Test " + target.name + (target.summary.empty() ? "" : ": ") +
-                       target.summary);
+  command->description(
+      Format("Test {}{}{}", target.name, target.summary.empty() ? "" : ": ", target.summary));
 }
 
 /// The help prints the group of --help first. A target's own options stay under its name.
@@ -100,10 +103,9 @@ void ShowOnlyCommonOptions(CLI::App* command) {
 
 /// Keeps the examples that test this target, because the others use options that it lacks.
 std::string FooterFor(const std::string& footer, const std::string& target) {
-  const std::string plain = "  cleave test " + target;
+  const std::string plain = Format("  cleave test {}", target);
   std::string text, examples = plain;
-  std::istringstream lines(footer);
-  for (std::string line; std::getline(lines, line);) {
+  for (const std::string& line : SplitLines(footer)) {
     if (!line.starts_with("  cleave test ")) text.append(line).append("\n");
     if (line.starts_with(plain + " ")) examples.append("\n").append(line);
   }

@@ -9,6 +9,7 @@
 
 #include "harness/base/child_process.h"
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "nemesis/clients/diverted_clients.h"
 #include "nemesis/command/command_guard.h"
 
@@ -67,13 +68,13 @@ asio::awaitable<void> HealWithProof(TrialCluster& cluster, std::string fault) {
   const Completion stop = co_await cluster.Do(f, none);
   const Json evidence = stop.value.value("evidence", Json::object());
   if (evidence.value("effective", false) && evidence.value("healed", false)) co_return;
-  throw std::runtime_error("its evidence says: " + DumpJson(stop.value));
+  throw std::runtime_error(Format("its evidence says: {}", DumpJson(stop.value)));
 }
 
 asio::awaitable<std::string> TryFaultCommands(TrialCluster& cluster) {
   const std::string folder = "\"${TMPDIR:-/tmp}/cleave-trial-$PPID\"", f = "start-command";
-  CommandGuard guard(
-      {"mkdir -p " + folder, "rmdir " + folder, "test -d " + folder, std::chrono::seconds(15)});
+  CommandGuard guard({"mkdir -p " + folder, Format("rmdir {}", folder), "test -d " + folder,
+                      std::chrono::seconds(15)});
   cluster.context().commands = &guard;
   const Json none;
   co_await cluster.Do(f, none);
@@ -91,13 +92,14 @@ asio::awaitable<std::string> TryClientFault(TrialCluster& cluster, std::string f
   const std::string f = "start-" + fault, client = "a client of n1 ";
   co_await cluster.Do(f, parameters);
   const std::string during = WhatAClientNotices(*clients.LinkOf("n1"));
-  if (!during.starts_with(trial.noticed)) throw std::runtime_error("not felt: " + client + during);
+  if (!during.starts_with(trial.noticed))
+    throw std::runtime_error(Format("not felt: {}{}", client, during));
   co_await HealWithProof(cluster, fault);
   cluster.context().clients = nullptr;
   const std::string after = WhatAClientNotices(*clients.LinkOf("n1"));
   if (!after.starts_with("gets an answer"))
-    throw std::runtime_error("not healed: " + client + after);
-  co_return client + during + "; healed";
+    throw std::runtime_error(Format("not healed: {}{}", client, after));
+  co_return Format("{}{}; healed", client, during);
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // A node's disk has exactly what the node has changed, so no system call needs to be watched.
 #include "harness/commands/doctor/file_survey.h"
 
+#include "harness/base/format.h"
 #include "harness/base/runtime_files.h"
 #include "harness/base/words.h"
 #include "harness/cluster/local_node.h"
@@ -35,21 +36,21 @@ class FileSurveyor {
  public:
   explicit FileSurveyor(FileSurvey* survey) : survey_(*survey) {}
 
-  asio::awaitable<void> WriteAndStop(const RehearsedStore& stage) {
-    at_start_ = WrittenInViews(stage.cluster);
-    co_await RehearseClients(stage);
+  asio::awaitable<void> WriteAndStop(const RehearsedStore& rehearsed) {
+    at_start_ = WrittenInViews(rehearsed.cluster);
+    co_await RehearseClients(rehearsed);
     // Some stores save their data only when they stop, and others remove files then.
-    Look(stage);
-    const std::function<asio::awaitable<void>(Node&)> stop = [&stage](Node& node) {
-      return stage.store.Stop(node, std::chrono::seconds(2));
+    Look(rehearsed);
+    const std::function<asio::awaitable<void>(Node&)> stop = [&rehearsed](Node& node) {
+      return rehearsed.store.Stop(node, std::chrono::seconds(2));
     };
-    co_await ForEachNode(stage.cluster, stop);
+    co_await ForEachNode(rehearsed.cluster, stop);
   }
 
-  void Look(const RehearsedStore& stage) {
-    for (const auto& [place, change] : WrittenInViews(stage.cluster)) {
+  void Look(const RehearsedStore& rehearsed) {
+    for (const auto& [place, change] : WrittenInViews(rehearsed.cluster)) {
       survey_.written.insert(change.path);
-      if (stage.result.started && at_start_[place] != change)
+      if (rehearsed.result.started && at_start_[place] != change)
         survey_.in_service.insert(change.path);
     }
   }
@@ -76,7 +77,7 @@ FileSurvey SurveyFiles(const Plan& plan, const std::filesystem::path& folder) {
 
 Rehearsal::Finding FindStrayFiles(const Plan& plan, const std::filesystem::path& folder) {
   const auto unknown = [](const std::string& why) {
-    return Rehearsal::Finding{Rehearsal::kNote, "files", "not checked, because " + why};
+    return Rehearsal::Finding{Rehearsal::kNote, "files", Format("not checked, because {}", why)};
   };
   FileSurvey survey;
   try {
@@ -105,7 +106,7 @@ std::string FirstFewFiles(const std::set<std::string>& files) {
   std::vector<std::string> names(files.begin(), files.end());
   if (names.size() > kMostNamed) {
     names.resize(kMostNamed);
-    names.push_back("and " + std::to_string(files.size() - kMostNamed) + " more");
+    names.push_back(Format("and {} more", files.size() - kMostNamed));
   }
   return Join(names);
 }
@@ -120,7 +121,7 @@ void NotePrivateFiles(const Cluster& cluster, Rehearsal* result) {
   }
   result->Add(Rehearsal::kFits, "files",
               written.empty() ? "the servers have written none"
-                              : "on the nodes' own disks: " + FirstFewFiles(written));
+                              : Format("on the nodes' own disks: {}", FirstFewFiles(written)));
   if (!old.empty()) {
     result->Add(Rehearsal::kNote, "files",
                 "the servers see your old files in " + FirstFewFiles(old) +

@@ -5,8 +5,8 @@
 #include <csignal>
 #include <iostream>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
-#include "harness/base/words.h"
 #include "harness/cluster/local_cluster.h"
 #include "harness/cluster/processes/private_namespaces.h"
 #include "harness/cluster/processes/relay_signals.h"
@@ -28,69 +28,73 @@ namespace {
 int64_t SteadyNanoseconds() { return std::chrono::steady_clock::now().time_since_epoch().count(); }
 
 /// Returns the time that it took. Throws with a node that is not ready by the file's limit.
-asio::awaitable<std::string> AwaitAllNodes(const RehearsedStore& stage, Cluster& nodes,
+asio::awaitable<std::string> AwaitAllNodes(const RehearsedStore& rehearsed, Cluster& nodes,
                                            int64_t began) {
-  const int64_t own = stage.plan.target->start_timeout, limit = own > 0 ? own : 120 * kSecond;
+  const int64_t own = rehearsed.plan.target->start_timeout, limit = own > 0 ? own : 120 * kSecond;
   const bool never = false;
   StartNotice notice;
   notice.Begin(nodes, "start", began);
   for (;;) {
-    const auto waiting = co_await WaitUntilReady(nodes, *stage.whole, kSecond, &never, false);
+    const auto waiting = co_await WaitUntilReady(nodes, *rehearsed.whole, kSecond, &never, false);
     const int64_t now = SteadyNanoseconds();
     if (waiting.empty()) co_return Duration(now - began);
-    if (now - began > limit) throw std::runtime_error(DescribeNode(*waiting.front(), *stage.whole));
+    if (now - began > limit)
+      throw std::runtime_error(DescribeNode(*waiting.front(), *rehearsed.whole));
     notice.Waits(waiting);
     // `init` starts a store many times, and one that is merely slow would fill the screen.
     if (!notice.IsAlarming(now)) continue;
-    const std::string words = notice.Take(*stage.whole, now);
+    const std::string words = notice.Take(*rehearsed.whole, now);
     if (!words.empty()) std::cerr << "cleave: " << words << "\n";
   }
 }
 
-asio::awaitable<void> RehearseStart(const RehearsedStore& stage) {
+asio::awaitable<void> RehearseStart(const RehearsedStore& rehearsed) {
   const int64_t began = SteadyNanoseconds();
-  co_await stage.whole->Prepare(stage.cluster);
+  co_await rehearsed.whole->Prepare(rehearsed.cluster);
   std::string took;
   const std::function<asio::awaitable<void>(Cluster&)> await =
       [&](Cluster& nodes) -> asio::awaitable<void> {
-    took = co_await AwaitAllNodes(stage, nodes, began);
+    took = co_await AwaitAllNodes(rehearsed, nodes, began);
   };
   const bool never = false;
-  co_await StartInOrder(stage.cluster, *stage.whole, await, &never);
-  stage.result.started = true;
-  stage.result.Add(Rehearsal::kFits, "start",
-                   CountOf(stage.cluster.nodes().size(), "node") + " ready after " + took);
-  const Node& first = *stage.serving.front();
-  stage.result.Add(Rehearsal::kFits, "ports", first.name() + " " + ListenersInWords(first));
+  co_await StartInOrder(rehearsed.cluster, *rehearsed.whole, await, &never);
+  rehearsed.result.started = true;
+  rehearsed.result.Add(
+      Rehearsal::kFits, "start",
+      Format("{} ready after {}", CountOf(rehearsed.cluster.nodes().size(), "node"), took));
+  const Node& first = *rehearsed.serving.front();
+  rehearsed.result.Add(Rehearsal::kFits, "ports",
+                       Format("{} {}", first.name(), ListenersInWords(first)));
 }
 
-asio::awaitable<void> RestartInRehearsal(const RehearsedStore& stage, Node& node) {
-  const UserDescription& file = stage.store.file();
+asio::awaitable<void> RestartInRehearsal(const RehearsedStore& rehearsed, Node& node) {
+  const UserDescription& file = rehearsed.store.file();
   const std::chrono::milliseconds usual(5000);
   const auto grace = file.stop_timeout.count() > 0 ? file.stop_timeout : usual;
   const int64_t began = SteadyNanoseconds();
-  co_await stage.store.Stop(node, grace);
+  co_await rehearsed.store.Stop(node, grace);
   if (node.Exit().signal == SIGKILL && file.stop_signal != SIGKILL) {
-    stage.result.Add(Rehearsal::kNote, "stop",
-                     node.name() + R"( had to be killed: see "stop" and "stop_timeout")");
+    rehearsed.result.Add(Rehearsal::kNote, "stop",
+                         node.name() + R"( had to be killed: see "stop" and "stop_timeout")");
   }
-  co_await stage.store.Start(node);
-  const std::string took = co_await AwaitAllNodes(stage, stage.cluster, began);
-  stage.result.Add(Rehearsal::kFits, "restart", node.name() + " was ready again after " + took);
+  co_await rehearsed.store.Start(node);
+  const std::string took = co_await AwaitAllNodes(rehearsed, rehearsed.cluster, began);
+  rehearsed.result.Add(Rehearsal::kFits, "restart",
+                       Format("{} was ready again after {}", node.name(), took));
 }
 
-asio::awaitable<void> RehearseRestart(const RehearsedStore& stage) {
-  const bool last_leads = stage.result.writers == std::set{stage.serving.back()->name()};
-  Node& node =
-      *stage.serving[stage.serving.size() - (last_leads && stage.serving.size() > 1 ? 2 : 1)];
-  co_await RestartInRehearsal(stage, node);
+asio::awaitable<void> RehearseRestart(const RehearsedStore& rehearsed) {
+  const bool last_leads = rehearsed.result.writers == std::set{rehearsed.serving.back()->name()};
+  Node& node = *rehearsed.serving[rehearsed.serving.size() -
+                                  (last_leads && rehearsed.serving.size() > 1 ? 2 : 1)];
+  co_await RestartInRehearsal(rehearsed, node);
   // The node that founds the cluster may have an option that works only once.
-  const UserDescription& file = stage.store.file();
-  Node& founder = *stage.cluster.nodes().front();
+  const UserDescription& file = rehearsed.store.file();
+  Node& founder = *rehearsed.cluster.nodes().front();
   const bool differs = file.StartOf(0).first.size() != file.starts.back().first.size();
-  if (differs && &founder != &node) co_await RestartInRehearsal(stage, founder);
-  stage.result.restarted = true;
-  if (stage.result.Fits()) co_await RehearseClients(stage);
+  if (differs && &founder != &node) co_await RestartInRehearsal(rehearsed, founder);
+  rehearsed.result.restarted = true;
+  if (rehearsed.result.Fits()) co_await RehearseClients(rehearsed);
 }
 
 /// Most READMEs start a server in its own folder.
@@ -108,26 +112,25 @@ void NoteMisfits(Rehearsal* result) {
     if (!kind.of_client && FieldHasGrade(result->kinds, kind.field, Understanding::kOk)) continue;
     if ((!misfit && mend.empty()) || !named.insert(kind.field + mend).second) continue;
     result->Add(misfit ? Rehearsal::kProblem : Rehearsal::kNote, kind.field,
-                "`" + Shorten(kind.Quote(), 120) + "`" +
-                    (misfit ? " " + kind.understood.words : "") +
-                    (mend.empty() ? "" : ": " + mend));
+                Format("`{}`{}{}", Shorten(kind.Quote(), 120),
+                       misfit ? " " + kind.understood.words : "", mend.empty() ? "" : ": " + mend));
   }
 }
 
-std::vector<std::string> KeysThatCheckMore(const RehearsedStore& stage) {
-  const UserDescription& file = stage.store.file();
-  const bool several = stage.serving.size() > 1;
+std::vector<std::string> KeysThatCheckMore(const RehearsedStore& rehearsed) {
+  const UserDescription& file = rehearsed.store.file();
+  const bool several = rehearsed.serving.size() > 1;
   const auto lacks_function = [&](const char* name) {
     return std::ranges::contains(file.table, "write", &TableFunction::name) &&
            !std::ranges::contains(file.table, name, &TableFunction::name);
   };
-  const bool unsure = std::ranges::any_of(stage.result.kinds, [](const ResponseKind& kind) {
+  const bool unsure = std::ranges::any_of(rehearsed.result.kinds, [](const ResponseKind& kind) {
     return kind.of_client && !kind.of_read && kind.understood.grade == Understanding::kUnexplained;
   });
   const std::pair<bool, const char*> rows[] = {
       {unsure,
        R"("answers" can call a refusal definite, so that a write that happens anyway shows)"},
-      {several && stage.result.writers.size() == 1 && stage.result.readers.size() == 1 &&
+      {several && rehearsed.result.writers.size() == 1 && rehearsed.result.readers.size() == 1 &&
            !file.json.contains("leader_only"),
        R"("leader_only": true says that only one node serves)"},
       {several && !file.json.contains("leader") && file.facts.empty() && file.groups.ask.empty(),
@@ -137,7 +140,7 @@ std::vector<std::string> KeysThatCheckMore(const RehearsedStore& stage) {
       {!At(file.json, "audit").contains("dump"),
        R"("audit" with a "dump" compares the nodes' data)"},
       {several && file.facts.empty(), R"("facts" checks terms and positions during the run)"},
-      {several && !stage.plan.target->storms.in_search && file.table.empty() &&
+      {several && !rehearsed.plan.target->storms.in_search && file.table.empty() &&
            At(file.json, "leader_only") != true && (file.HasLeader() || !file.facts.empty()),
        R"("storm" lets a search play storms of elections)"},
       {lacks_function("cas"), lacks_function("delete")
@@ -187,14 +190,14 @@ Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
     result.Add(Rehearsal::kNote, "script", warning);
   const std::unique_ptr<Target> target = MakeTarget(plan);
   std::map<std::string, ServerLogs> logs;
-  RehearsedStore stage = {plan, *cluster, const_cast<DescribedStore&>(*target->described_store()),
-                          {},   result,   logs};
-  stage.whole = target.get();
+  RehearsedStore rehearsed = {
+      plan, *cluster, const_cast<DescribedStore&>(*target->described_store()), {}, result, logs};
+  rehearsed.whole = target.get();
   const auto roles = RolesOfNodes(plan.target->roles, cluster->nodes().size());
   for (size_t i = 0; i < cluster->nodes().size(); ++i) {
     Node& node = *cluster->nodes()[i];
-    if (roles.empty() || roles[i].clients) stage.serving.push_back(&node);
-    logs[node.name()] = ServerLogs(node.log_directory(), stage.store.file().log);
+    if (roles.empty() || roles[i].clients) rehearsed.serving.push_back(&node);
+    logs[node.name()] = ServerLogs(node.log_directory(), rehearsed.store.file().log);
   }
 
   std::vector<std::pair<const char*, RehearsalStep>> steps = {{"start", RehearseStart},
@@ -204,11 +207,11 @@ Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
                                                               {"restart", RehearseRestart}};
   // The other steps are about the replicas of one store.
   const bool stack = !plan.target->stack.empty();
-  if (stack) steps.resize(stage.store.file().json.contains("client") ? 2 : 1);
+  if (stack) steps.resize(rehearsed.store.file().json.contains("client") ? 2 : 1);
   if (instead) steps = {steps.front(), {"client", instead}};
   for (const auto& [subject, step] : steps) {
     try {
-      RunUntilDone(io, step(stage));
+      RunUntilDone(io, step(rehearsed));
     } catch (const std::runtime_error& error) {
       result.Add(Rehearsal::kProblem, subject, error.what());
     }
@@ -224,13 +227,13 @@ Rehearsal Rehearse(const Plan& plan, const std::filesystem::path& folder,
   }
   RunUntilDone(io, target->CleanUp());
   for (const auto& node : cluster->nodes()) RunUntilDone(io, node->Kill());
-  if (options.at_end) options.at_end(stage);
+  if (options.at_end) options.at_end(rehearsed);
 
-  result.kinds = stage.store.responses()->Kinds();
+  result.kinds = rehearsed.store.responses()->Kinds();
   if (files && !files->survey) NotePrivateFiles(*cluster, &result);
   if (!files && !result.started) result.Add(Rehearsal::kNote, "start", kStartsInData);
   if (!instead) NoteMisfits(&result);
-  if (!stack) result.more_keys = KeysThatCheckMore(stage);
+  if (!stack) result.more_keys = KeysThatCheckMore(rehearsed);
   return result;
 }
 

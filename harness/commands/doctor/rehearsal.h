@@ -39,13 +39,13 @@ struct Rehearsal {
 };
 
 struct RehearsedStore;
-using RehearsalStep = std::function<asio::awaitable<void>(const RehearsedStore& stage)>;
+using RehearsalStep = std::function<asio::awaitable<void>(const RehearsedStore& rehearsed)>;
 
 struct RehearsalOptions {
   bool disks = false;  // the nodes get disks that can fail, which needs FUSE
   std::optional<PrivateFiles> files = std::nullopt;  // in place of the target's
   /// Sees the nodes once their servers are dead, also after a failed start. May be empty.
-  std::function<void(const RehearsedStore& stage)> at_end = nullptr;
+  std::function<void(const RehearsedStore& rehearsed)> at_end = nullptr;
 };
 
 /// Call it within OnRehearsalStage. The plan's target must come from a target file that has

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/commands/doctor/rehearsal.h"
@@ -30,16 +31,16 @@ std::string LinesOfKinds(std::vector<ResponseKind> kinds) {
   for (const ResponseKind& kind : kinds) {
     if (IsOfSlowStart(kinds, kind)) continue;
     if (std::exchange(field, kind.field) != kind.field) {
-      text += field + ": " + Shorten(kind.request, 70) + "\n";
+      text += Format("{}: {}\n", field, Shorten(kind.request, 70));
     }
     const std::string nodes = kind.nodes.size() > 3
                                   ? CountOf(kind.nodes.size(), "node")
                                   : Join({kind.nodes.begin(), kind.nodes.end()}, " ");
     // The user needs all of an error, to explain it in the file.
     const bool whole = kind.understood.grade > Understanding::kExplained;
-    text += "  " + InColumn(nodes, kWidthOfNodes) +
-            Shorten(kind.Quote(), whole ? 4 * kWidthOfExample : kWidthOfExample) + " → " +
-            kind.understood.words + "\n";
+    text += Format("  {}{} → {}\n", InColumn(nodes, kWidthOfNodes),
+                   Shorten(kind.Quote(), whole ? 4 * kWidthOfExample : kWidthOfExample),
+                   kind.understood.words);
   }
   return text.empty() ? "" : text + "\n";
 }
@@ -56,14 +57,15 @@ std::string ScreenOf(const Rehearsal& rehearsal) {
   std::vector<Rehearsal::Finding> findings = rehearsal.findings;
   std::ranges::stable_sort(findings, {}, &Rehearsal::Finding::mark);
   for (const auto& [mark, subject, words, may_be_bug] : findings) {
-    text += Join({InColumn(kMarks.at(mark), 7), subject, ": ", words, "\n"}, "");
+    text += Format("{}{}: {}\n", InColumn(kMarks.at(mark), 7), subject, words);
   }
   text += rehearsal.Fits() ? "\nThe file fits the store."
           : rehearsal.MayBeBug()
               ? "\nEither the file does not fit the store, or the store has a bug."
               : "\nThe file does not fit the store.";
   if (rehearsal.Fits() && !rehearsal.more_keys.empty()) {
-    text += " These keys would let Cleave check more:\n  " + Join(rehearsal.more_keys, "\n  ");
+    text +=
+        Format(" These keys would let Cleave check more:\n  {}", Join(rehearsal.more_keys, "\n  "));
   }
   return Wrapped(Printable(Redact(text)) + "\n");
 }

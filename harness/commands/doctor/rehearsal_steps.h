@@ -39,11 +39,11 @@ asio::awaitable<Completion> AskAsRegister(NodeClients& clients, Node& node, std:
 
 /// Sends each function of the clients to each node, and compares the reads with the writes.
 /// After the restart, it only looks whether the nodes still share their writes.
-asio::awaitable<void> RehearseClients(const RehearsedStore& stage);
+asio::awaitable<void> RehearseClients(const RehearsedStore& rehearsed);
 
 /// Asks each node for the leader and the dump, and sends the harmless actions.
-asio::awaitable<void> RehearseProbes(const RehearsedStore& stage);
+asio::awaitable<void> RehearseProbes(const RehearsedStore& rehearsed);
 
-asio::awaitable<void> RehearseFacts(const RehearsedStore& stage);
+asio::awaitable<void> RehearseFacts(const RehearsedStore& rehearsed);
 
 }  // namespace cleave

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/base/base64.h"
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/commands/doctor/rehearsal_steps.h"
 #include "harness/history/verdict_words.h"
@@ -21,8 +22,10 @@ constexpr std::chrono::seconds kLongestCall{5}, kLagToAwait{3}, kSteadyRefusal{1
 constexpr std::chrono::milliseconds kBetweenTries{200};
 
 std::string CompletionInWords(const Completion& done) {
-  if (done.outcome == Outcome::kOk) return "returned " + Shorten(PlainText(done.value), 80);
-  return "ended with " + done.error + (done.text.empty() ? "" : ": " + Shorten(done.text, 200));
+  if (done.outcome == Outcome::kOk)
+    return Format("returned {}", Shorten(PlainText(done.value), 80));
+  return Format("ended with {}{}", done.error,
+                done.text.empty() ? "" : ": " + Shorten(done.text, 200));
 }
 
 bool IsTypeOfTransactions(const std::string& type) { return !WritingStepOf(type).empty(); }
@@ -35,14 +38,14 @@ Op AsTransaction(const std::string& type, const Op& op) {
 /// The rehearsal of one data type.
 class ClientRehearsal {
  public:
-  ClientRehearsal(const RehearsedStore& stage, const Offer& offer)
-      : stage_(stage), offer_(offer), type_(DataTypeNamed(offer.interface)) {}
+  ClientRehearsal(const RehearsedStore& rehearsed, const Offer& offer)
+      : rehearsed_(rehearsed), offer_(offer), type_(DataTypeNamed(offer.interface)) {}
 
   asio::awaitable<void> Run() {
-    if (stage_.result.restarted && !HasKeys()) co_return;
+    if (rehearsed_.result.restarted && !HasKeys()) co_return;
     const bool writes = co_await AwaitWrites();
-    if (stage_.result.login_refused) co_return;
-    if (stage_.result.restarted) {
+    if (rehearsed_.result.login_refused) co_return;
+    if (rehearsed_.result.restarted) {
       if (writes) co_await AwaitSpread();
       co_return;
     }
@@ -58,9 +61,10 @@ class ClientRehearsal {
     if (HasKeys()) co_await LeaveTrace();
     if (!lost_.empty()) BlameForLostWrite();
     if (!fits_) co_return;
-    std::string words = "writes work on " + Names(stage_.result.writers);
-    if (HasKeys() || Accumulates()) words += ", and reads on " + Names(stage_.result.readers);
-    stage_.result.Add(Rehearsal::kFits, offer_.interface, words);
+    std::string words = Format("writes work on {}", Names(rehearsed_.result.writers));
+    if (HasKeys() || Accumulates())
+      words += Format(", and reads on {}", Names(rehearsed_.result.readers));
+    rehearsed_.result.Add(Rehearsal::kFits, offer_.interface, words);
   }
 
  private:
@@ -71,10 +75,10 @@ class ClientRehearsal {
   }
   bool Offers(const char* f) const { return std::ranges::contains(offer_.functions, f); }
   bool HasKeys() const { return type_.keyed && Offers("write") && Offers("read"); }
-  bool Replaces() const { return stage_.plan.target->traits.writes_replace; }
+  bool Replaces() const { return rehearsed_.plan.target->traits.writes_replace; }
   bool Accumulates() const { return !type_.keyed && Offers("add") && Offers("read"); }
   bool HasTransactions() const {
-    return IsTypeOfTransactions(offer_.interface) && !stage_.store.file().table.empty();
+    return IsTypeOfTransactions(offer_.interface) && !rehearsed_.store.file().table.empty();
   }
   bool OfWorkload() const {
     return !HasKeys() && !Accumulates() && !HasTransactions() && !Offers("generate");
@@ -82,32 +86,33 @@ class ClientRehearsal {
 
   void Problem(const std::string& words) {
     fits_ = false;
-    stage_.result.Add(Rehearsal::kProblem, offer_.interface, words);
+    rehearsed_.result.Add(Rehearsal::kProblem, offer_.interface, words);
   }
   /// The store has understood the requests, and has not done what it has confirmed.
   void ProblemOrBug(const std::string& words) {
     Problem(words);
-    stage_.result.findings.back().may_be_bug = true;
+    rehearsed_.result.findings.back().may_be_bug = true;
   }
 
   std::unique_ptr<Client> Open(Node& node) {
-    std::unique_ptr<Client> client = stage_.store.OpenFor(node, offer_.interface);
-    if (OfWorkload()) return ClientOfWorkload(stage_.plan.workload, 0, std::move(client));
+    std::unique_ptr<Client> client = rehearsed_.store.OpenFor(node, offer_.interface);
+    if (OfWorkload()) return ClientOfWorkload(rehearsed_.plan.workload, 0, std::move(client));
     return client;
   }
 
   /// Asks the nodes at once.
   asio::awaitable<Results> CallEach(const std::map<Node*, Op>& ops) {
     NodeRequests requests;
-    for (Node* node : stage_.serving) {
+    for (Node* node : rehearsed_.serving) {
       if (ops.contains(node)) requests.push_back({node, ops.at(node)});
     }
     requests = co_await clients_.AskAll(requests);
     Results results;
     for (auto& [node, op, done] : requests) {
       if (done.value.is_discarded()) done.value = nullptr;
-      if (done.outcome == Outcome::kOk && !stage_.result.restarted) {
-        (op.f == "read" ? stage_.result.readers : stage_.result.writers).insert(node->name());
+      if (done.outcome == Outcome::kOk && !rehearsed_.result.restarted) {
+        (op.f == "read" ? rehearsed_.result.readers : rehearsed_.result.writers)
+            .insert(node->name());
       }
       results[node] = done;
     }
@@ -116,7 +121,7 @@ class ClientRehearsal {
 
   asio::awaitable<Results> ReadEverywhere(const Json& key) {
     std::map<Node*, Op> reads;
-    for (Node* node : stage_.serving) {
+    for (Node* node : rehearsed_.serving) {
       if (!silent_.contains(node)) reads[node] = MakeOp("read", nullptr, key);
     }
     const Results results = co_await CallEach(reads);
@@ -129,26 +134,26 @@ class ClientRehearsal {
   /// Its number is unlike a version, an index or the key's own number.
   Op NextWrite() {
     const int64_t number = ++writes_, value = 7340 + number;
-    if (HasKeys()) return MakeOp("write", value, "k" + std::to_string(number));
+    if (HasKeys()) return MakeOp("write", value, Format("k{}", number));
     const bool counts = Accumulates() && type_.Find("read")->answer == AnswerShape::kNumber;
-    if (counts && stage_.plan.target->traits.adds_one) return MakeOp("add", 1);
+    if (counts && rehearsed_.plan.target->traits.adds_one) return MakeOp("add", 1);
     if (Accumulates()) return MakeOp("add", value);
     if (HasTransactions()) {
       // Both types may use the same keys of the store.
       const int64_t key = number + (WritingStepOf(offer_.interface) == "w" ? 5000 : 6000);
-      return AsTransaction(offer_.interface, MakeOp("write", value, "k" + std::to_string(key)));
+      return AsTransaction(offer_.interface, MakeOp("write", value, Format("k{}", key)));
     }
-    return OfWorkload() ? stage_.plan.workload.write_again(value).front() : MakeOp("generate");
+    return OfWorkload() ? rehearsed_.plan.workload.write_again(value).front() : MakeOp("generate");
   }
 
   /// A store that is ready may still lack a leader, and its refusals may look like successes.
   /// So it writes in rounds until a read shows a write, and the round after that one counts.
   asio::awaitable<bool> AwaitWrites() {
-    const auto end = stage_.EndOfElection();
+    const auto end = rehearsed_.EndOfElection();
     Completion last;
     for (bool serves = false;;) {
       std::map<Node*, Op> ops;
-      for (Node* node : stage_.serving) ops[node] = NextWrite();
+      for (Node* node : rehearsed_.serving) ops[node] = NextWrite();
       const Results results = co_await CallEach(ops);
       acknowledged_.clear();
       for (const auto& [node, done] : results) {
@@ -156,29 +161,31 @@ class ClientRehearsal {
         if (done.outcome != Outcome::kOk) last = done;
       }
       if ((serves && !acknowledged_.empty()) || RehearsalClock::now() > end) break;
-      stage_.result.login_refused = co_await IsLoginRefused();
-      if (stage_.result.login_refused) {
-        Problem("every node refuses the login of every request; the last write " +
-                CompletionInWords(last) + ". Give the requests a login that the store accepts");
+      rehearsed_.result.login_refused = co_await IsLoginRefused();
+      if (rehearsed_.result.login_refused) {
+        Problem(
+            Format("every node refuses the login of every request; the last write {}. Give the "
+                   "requests a login that the store accepts",
+                   CompletionInWords(last)));
         co_return false;
       }
       if (!serves) serves = co_await Serves();
-      if (serves) stage_.NoteService();
+      if (serves) rehearsed_.NoteService();
       co_await Sleep(kBetweenTries);
     }
     if (acknowledged_.empty()) {
       const bool hangs = !earlier_.empty() || last.error == "timeout";
-      Problem(std::string("no node takes a write") + (earlier_.empty() ? "" : " any more") +
-              "; the last one " + CompletionInWords(last) +
-              (hangs ? ". The store itself may be at fault, which `cleave test` would show"
-                     : R"(. If its first election takes longer, raise "start_timeout")"));
+      Problem(Format("no node takes a write{}; the last one {}{}",
+                     earlier_.empty() ? "" : " any more", CompletionInWords(last),
+                     hangs ? ". The store itself may be at fault, which `cleave test` would show"
+                           : R"(. If its first election takes longer, raise "start_timeout")"));
     }
     co_return !acknowledged_.empty();
   }
 
   /// A follower may answer a write with 403, but then it serves reads.
   asio::awaitable<bool> IsLoginRefused() {
-    const ResponseAccount& responses = *stage_.store.responses();
+    const ResponseAccount& responses = *rehearsed_.store.responses();
     if (responses.TimeOfRefusedLogin() < kSteadyRefusal) co_return false;
     const Json key = HasKeys() ? Json(kAbsentKey) : Json();
     if (!OfWorkload() && Offers("read")) co_await ReadEverywhere(key);
@@ -188,9 +195,9 @@ class ClientRehearsal {
   /// Whether a response has the number of a write, even if the file does not find it there.
   asio::awaitable<bool> Serves() {
     if (!HasKeys()) co_return !acknowledged_.empty();
-    earlier_.insert(earlier_.end(), acknowledged_.begin(), acknowledged_.end());
+    earlier_.append_range(acknowledged_);
     // A write of the round before has had the time to show.
-    const size_t recent = std::min(earlier_.size(), 2 * stage_.serving.size());
+    const size_t recent = std::min(earlier_.size(), 2 * rehearsed_.serving.size());
     for (const auto& write : std::span(earlier_).last(recent)) {
       const Op read = MakeOp("read", nullptr, write.second.key);
       const Completion done = co_await clients_.Ask(*write.first, read);
@@ -207,7 +214,7 @@ class ClientRehearsal {
     // The key's shard may still elect its leader.
     const auto refuses = [](const auto& node) { return node.second.outcome != Outcome::kOk; };
     const bool knows_absence =
-        std::ranges::any_of(stage_.store.file().table, [](const TableFunction& one) {
+        std::ranges::any_of(rehearsed_.store.file().table, [](const TableFunction& one) {
           return std::ranges::contains(one.probe.requests().back().answers, "absent",
                                        &AnswerRule::means);
         });
@@ -228,10 +235,11 @@ class ClientRehearsal {
       co_return;
     const bool written = telling->value.is_number() && telling->value > 0;
     const char* const doubt =
-        stage_.store.file().private_files
+        rehearsed_.store.file().private_files
             ? R"(. Does "data_paths" leave out old data of yours?)"
             : ". Does the store keep the data of earlier runs outside {data}?";
-    Problem("the read of an absent key " + CompletionInWords(*telling) + (written ? doubt : ""));
+    Problem(Format("the read of an absent key {}{}", CompletionInWords(*telling),
+                   written ? doubt : ""));
   }
 
   /// If the store keeps its data outside the node, the next rehearsal finds this key not absent.
@@ -245,12 +253,12 @@ class ClientRehearsal {
   /// No file could tell a lost write from those that have shown, if they all got the same response.
   void BlameForLostWrite() {
     const auto acknowledges = [this](const ResponseKind& kind) {
-      return kind.field == "client." + offer_.interface + ".write" &&
+      return kind.field == Format("client.{}.write", offer_.interface) &&
              kind.understood.grade == Understanding::kOk;
     };
-    if (shown_ && std::ranges::count_if(stage_.store.responses()->Kinds(), acknowledges) == 1) {
-      stage_.result.Add(Rehearsal::kNote, offer_.interface,
-                        lost_ + ". The store seems to lose writes");
+    if (shown_ && std::ranges::count_if(rehearsed_.store.responses()->Kinds(), acknowledges) == 1) {
+      rehearsed_.result.Add(Rehearsal::kNote, offer_.interface,
+                            Format("{}. The store seems to lose writes", lost_));
     } else {
       ProblemOrBug(lost_ + (shown_ ? "" : ". Check the URLs, the bodies and the read's \"value\"") +
                    R"(. If its response was a refusal, "expect" must tell that from a success)");
@@ -279,9 +287,9 @@ class ClientRehearsal {
       if (!fits_ || RehearsalClock::now() > end) break;
       co_await Sleep(kBetweenTries);
     }
-    const std::string words = writer.name() + " acknowledged the " + write.f +
-                              ", but no node then showed " + DumpJson(write.value) + ". A read " +
-                              CompletionInWords(telling);
+    const std::string words =
+        Format("{} acknowledged the {}, but no node then showed {}. A read {}", writer.name(),
+               write.f, DumpJson(write.value), CompletionInWords(telling));
     if (write.f == "write" && lost_.empty()) lost_ = words;
     if (write.f != "write" && fits_) ProblemOrBug(words);
     fits_ = false;
@@ -324,8 +332,8 @@ class ClientRehearsal {
       } else if (fits_) {
         const char* const advice =
             R"(. If the store refuses a key that exists, give the write "replaces": false)";
-        Problem("the second write of a key " + CompletionInWords(result.second) +
-                (stage_.store.file().table.empty() ? "" : advice));
+        Problem(Format("the second write of a key {}{}", CompletionInWords(result.second),
+                       rehearsed_.store.file().table.empty() ? "" : advice));
       }
     }
   }
@@ -343,17 +351,17 @@ class ClientRehearsal {
       if (behind.empty()) co_return;
       co_await Sleep(kBetweenTries);
     }
-    if (std::exchange(stage_.result.apart, true)) co_return;
-    stage_.result.Add(Rehearsal::kNote, stage_.result.restarted ? "restart" : offer_.interface,
-                      "a write on " + acknowledged_.begin()->first->name() + " did not show on " +
-                          Names(behind) + " within " + std::to_string(kLagToAwait.count()) +
-                          " s. Do the nodes form one cluster?");
+    if (std::exchange(rehearsed_.result.apart, true)) co_return;
+    rehearsed_.result.Add(
+        Rehearsal::kNote, rehearsed_.result.restarted ? "restart" : offer_.interface,
+        Format("a write on {} did not show on {} within {} s. Do the nodes form one cluster?",
+               acknowledged_.begin()->first->name(), Names(behind), kLagToAwait.count()));
   }
 
   /// Each node changes the key that it has written, or else that of another node.
   std::map<Node*, Op> Changes(const std::string& f) const {
     std::map<Node*, Op> ops;
-    for (Node* node : stage_.serving) {
+    for (Node* node : rehearsed_.serving) {
       const Op& write =
           acknowledged_.contains(node) ? acknowledged_.at(node) : acknowledged_.begin()->second;
       if (!silent_.contains(node)) ops[node] = MakeOp(f, write.value, write.key);
@@ -373,7 +381,8 @@ class ClientRehearsal {
     }
     const auto own = results.find(acknowledged_.begin()->first);
     if (taken || own == results.end()) co_return;
-    Problem("a " + ops.at(own->first).f + " that should succeed " + CompletionInWords(own->second));
+    Problem(Format("a {} that should succeed {}", ops.at(own->first).f,
+                   CompletionInWords(own->second)));
   }
 
   asio::awaitable<void> CompareAndSet() {
@@ -387,7 +396,8 @@ class ClientRehearsal {
                            (acknowledged_.contains(node) && done.outcome == Outcome::kInfo);
       if (!misread) continue;
       const bool ok = done.outcome == Outcome::kOk;
-      ProblemOrBug("a cas with a wrong old value " + (ok ? "succeeded" : CompletionInWords(done)));
+      ProblemOrBug(
+          Format("a cas with a wrong old value {}", ok ? "succeeded" : CompletionInWords(done)));
       co_return;
     }
     co_await RequireChange(hits, next);
@@ -408,7 +418,7 @@ class ClientRehearsal {
     co_await RequireChange(ops, absent);
   }
 
-  const RehearsedStore& stage_;
+  const RehearsedStore& rehearsed_;
   const Offer& offer_;
   const DataType& type_;
   NodeClients clients_{{.open = [this](Node& node, int32_t) { return Open(node); },
@@ -417,7 +427,7 @@ class ClientRehearsal {
   std::vector<std::pair<Node*, Op>> earlier_;  // in all rounds
   std::set<Node*> silent_;                     // a read has timed out there
   std::string lost_;                           // the first write that has not shown
-  int64_t writes_ = stage_.result.restarted ? 10'000 : 0;
+  int64_t writes_ = rehearsed_.result.restarted ? 10'000 : 0;
   bool fits_ = true, shown_ = false;
 };
 
@@ -440,9 +450,9 @@ asio::awaitable<Completion> AskAsRegister(NodeClients& clients, Node& node, std:
   co_return done;
 }
 
-asio::awaitable<void> RehearseClients(const RehearsedStore& stage) {
-  const UserDescription& file = stage.store.file();
-  const Workload& workload = stage.plan.workload;
+asio::awaitable<void> RehearseClients(const RehearsedStore& rehearsed) {
+  const UserDescription& file = rehearsed.store.file();
+  const Workload& workload = rehearsed.plan.workload;
   // A client of its own, or the setup, may be prepared for one data type only.
   const bool all = !file.table.empty() && !DumpJson(file.json).contains("{interface}");
   std::vector<std::string> left_out;
@@ -452,11 +462,11 @@ asio::awaitable<void> RehearseClients(const RehearsedStore& stage) {
       left_out.push_back(offer.interface);
       continue;
     }
-    ClientRehearsal rehearsal(stage, offer);
+    ClientRehearsal rehearsal(rehearsed, offer);
     co_await rehearsal.Run();
   }
-  if (left_out.empty() || stage.result.restarted) co_return;
-  stage.result.Add(Rehearsal::kNote, "not rehearsed", Join(left_out));
+  if (left_out.empty() || rehearsed.result.restarted) co_return;
+  rehearsed.result.Add(Rehearsal::kNote, "not rehearsed", Join(left_out));
 }
 
 }  // namespace cleave

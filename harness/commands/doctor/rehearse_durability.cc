@@ -4,9 +4,9 @@
 #include "harness/commands/doctor/rehearse_durability.h"
 
 #include <algorithm>
-#include <format>
 #include <ranges>
 
+#include "harness/base/format.h"
 #include "harness/commands/doctor/rehearsal_steps.h"
 #include "harness/run/sleep.h"
 #include "harness/verdict/keys_on_disks.h"
@@ -17,16 +17,18 @@ namespace {
 
 class SlowSyncs {
  public:
-  SlowSyncs(const RehearsedStore& stage, FollowedWrites* writes) : stage_(stage), writes_(writes) {}
+  SlowSyncs(const RehearsedStore& rehearsed, FollowedWrites* writes)
+      : rehearsed_(rehearsed), writes_(writes) {}
 
   asio::awaitable<void> Run() {
     constexpr size_t kEnoughWrites = 9;
     constexpr std::chrono::seconds kForOtherWrites{5};
-    auto end = stage_.EndOfElection();
+    auto end = rehearsed_.EndOfElection();
     for (size_t turn = 0; writes_->size() < kEnoughWrites; ++turn) {
       if (std::chrono::steady_clock::now() > end) break;
       Node* const leader = co_await ServingLeader();
-      Node& node = leader != nullptr ? *leader : *stage_.serving[turn % stage_.serving.size()];
+      Node& node =
+          leader != nullptr ? *leader : *rehearsed_.serving[turn % rehearsed_.serving.size()];
       // The first election may need the disks at their full speed.
       if (serves_) SlowDisksFrom(node);
       const bool acknowledged = co_await Write(node);
@@ -46,16 +48,16 @@ class SlowSyncs {
   asio::awaitable<Node*> ServingLeader() {
     std::optional<std::string> leader;
     try {
-      leader = co_await stage_.store.Leader();
+      leader = co_await rehearsed_.store.Leader();
     } catch (const std::exception&) {
       co_return nullptr;
     }
-    const auto found = std::ranges::find(stage_.serving, leader.value_or(""), &Node::name);
-    co_return found == stage_.serving.end() ? nullptr : *found;
+    const auto found = std::ranges::find(rehearsed_.serving, leader.value_or(""), &Node::name);
+    co_return found == rehearsed_.serving.end() ? nullptr : *found;
   }
 
   void SlowDisksFrom(const Node& first) {
-    const auto nodes = stage_.cluster.nodes();
+    const auto nodes = rehearsed_.cluster.nodes();
     size_t place = 0;
     while (nodes[place].get() != &first) ++place;
     for (int rank = 0; rank < std::ssize(nodes); ++rank) {
@@ -67,7 +69,7 @@ class SlowSyncs {
   /// Returns whether the node has acknowledged it. Only writes to slow disks are counted.
   asio::awaitable<bool> Write(Node& node) {
     const int64_t number = kFirstKeyWrittenOnce + sent_++;
-    const Op write = MakeOp("write", sent_, "k" + std::to_string(number));
+    const Op write = MakeOp("write", sent_, Format("k{}", number));
     const Completion done = co_await clients_.Ask(node, write);
     if (done.outcome != Outcome::kOk) co_return false;
     const int64_t now = std::chrono::system_clock::now().time_since_epoch().count();
@@ -75,17 +77,17 @@ class SlowSyncs {
     co_return true;
   }
 
-  const RehearsedStore& stage_;
+  const RehearsedStore& rehearsed_;
   FollowedWrites* const writes_;
-  NodeClients clients_ = stage_.ClientsFor(stage_.plan.workload.interface, kLongestWrite);
+  NodeClients clients_ = rehearsed_.ClientsFor(rehearsed_.plan.workload.interface, kLongestWrite);
   int64_t sent_ = 0;
   bool serves_ = false;
 };
 
-asio::awaitable<void> WriteToSlowDisks(const RehearsedStore& stage, FollowedWrites* writes) {
-  SlowSyncs syncs(stage, writes);
+asio::awaitable<void> WriteToSlowDisks(const RehearsedStore& rehearsed, FollowedWrites* writes) {
+  SlowSyncs syncs(rehearsed, writes);
   co_await syncs.Run();
-  for (const auto& node : stage.cluster.nodes()) node->HealDisk(DiskTrouble::kSlow);
+  for (const auto& node : rehearsed.cluster.nodes()) node->HealDisk(DiskTrouble::kSlow);
 }
 
 bool WritesKeys(const Plan& plan) {
@@ -101,8 +103,8 @@ bool WritesKeys(const Plan& plan) {
 void RehearseDurability(const Plan& plan, const std::filesystem::path& folder, Rehearsal* result) {
   if (!WritesKeys(plan)) return;
   FollowedWrites writes;
-  const RehearsalStep step = [&writes](const RehearsedStore& stage) {
-    return WriteToSlowDisks(stage, &writes);
+  const RehearsalStep step = [&writes](const RehearsedStore& rehearsed) {
+    return WriteToSlowDisks(rehearsed, &writes);
   };
   try {
     Rehearse(plan, folder, step, {.disks = true});
@@ -112,9 +114,10 @@ void RehearseDurability(const Plan& plan, const std::filesystem::path& folder, R
   KeysOnDisks::NodesByRole roles;
   for (const auto& [i, role] :
        RolesOfNodes(plan.target->roles, plan.options.nodes) | std::views::enumerate)
-    roles[role.name].push_back(std::format("n{}", i + 1));
+    roles[role.name].push_back(Format("n{}", i + 1));
   if (const auto durability = KeysOnDisks(folder, plan.options.nodes, roles, writes).Durability())
-    result->Add(Rehearsal::kNote, "durability", durability->reason + " (with slowed disks)");
+    result->Add(Rehearsal::kNote, "durability",
+                Format("{} (with slowed disks)", durability->reason));
 }
 
 }  // namespace cleave

@@ -35,8 +35,8 @@ void PrintMachines(const Machines& machines) {
 std::vector<std::string> PossibleOn(RemoteCluster& cluster, std::vector<std::string> faults) {
   const auto nodes = static_cast<int>(cluster.machines().links.size());
   std::erase_if(faults, [&](const std::string& name) {
-    const std::string why =
-        ValidateNemesis({name}, nodes, {}).value_or(WhyImpossibleOn(cluster, *FindFault(name)));
+    const std::string why = ValidateNemesis({name}, nodes, {})
+                                .value_or(CheckPossibleOn(cluster, *FindFault(name)).error_or(""));
     if (!why.empty()) PrintFault("MISSING", name, why);
     return !why.empty();
   });
@@ -61,7 +61,7 @@ int TryOnMachines(asio::io_context& io, const ClusterFile& file,
     code = TryAll(io, faults, [&] {
       if (!cluster->nodes().empty()) {
         cluster->Close();
-        cluster = ConnectFor(io, file, faults);
+        cluster = ConnectFor(io, file, ResolveFaults(faults));
       }
       cluster->MakeNodes(logs);
       return std::make_unique<TrialCluster>(cluster, file.running());
@@ -90,20 +90,22 @@ int ExamineCluster(const std::filesystem::path& file, bool trials, bool yes) {
     if (WorksOnController(fault) || fault.Has(kNeedsLocalCluster)) continue;
     if (fault.needs == kNeedsPods && !IsPod(machines.machines[0])) continue;
     faults.push_back(fault.name);
-    if (trials && (!machines.running() || WhyNotWhileRunning(fault).empty())) {
+    if (trials && (!machines.running() || CheckSparesRunningStore(fault))) {
       announced.push_back(fault.name);
     }
   }
   const char* server = machines.running() ? "store" : "a small test server";
-  std::vector<std::string> actions = ClusterActions(machines, trials ? server : "", announced);
-  for (const FaultRisk& risk : LookAtSettings(WithNeedsOfFaults(machines, announced))) {
+  const auto rows = ResolveFaults(announced);
+  std::vector<std::string> actions =
+      ClusterActions(machines, trials ? server : "", announced, rows);
+  for (const FaultRisk& risk : LookAtSettings(WithNeedsOfFaults(machines, rows))) {
     const std::string words = trials && !risk.of_majority ? risk.Words() : "";
     if (!words.empty() && !std::ranges::contains(actions, words)) actions.push_back(words);
   }
   if (machines.running()) AddDoubtAboutData(machines, announced, &actions);
   RequireConsent(actions, yes);
   asio::io_context io;
-  std::unique_ptr<RemoteCluster> cluster = ConnectFor(io, machines, faults);
+  std::unique_ptr<RemoteCluster> cluster = ConnectFor(io, machines, ResolveFaults(faults));
   PrintMachines(cluster->machines());
   faults = PossibleOn(*cluster, faults);
   if (trials) return TryOnMachines(io, machines, faults, std::move(cluster));

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iostream>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/commands/explore/kind_needs.h"
 #include "harness/commands/explore/observe.h"
@@ -12,7 +13,7 @@
 #include "harness/record/slow_store.h"
 #include "nemesis/package.h"
 #include "nemesis/registry.h"
-#include "nemesis/sequences/move_strikes.h"
+#include "nemesis/sequences/move_faults.h"
 #include "reports/html.h"
 #include "targets/common/tuning/tuning.h"
 #include "workloads/own/api/api_plan.h"
@@ -29,7 +30,7 @@ class Explorer : public RunSearch {
     Exploration described = {.space = space_.items()};
     if (space_.Has("order", kMovesKind)) {
       for (const std::string& name : MoveTour(space_.limits()).Names()) {
-        described.space[Join({kMoveTurn, name}, "=")] = "";
+        described.space[Format("{}={}", kMoveTurn, name)] = "";
       }
     }
     const std::vector<std::string> named =
@@ -234,7 +235,7 @@ class Explorer : public RunSearch {
           value == RunKindNamed(kLateRequestsKind).patience) {
         return true;
       }
-      if (!option.Sets(&TestOptions::nemesis)) return open(option.name + "=" + value);
+      if (!option.Sets(&TestOptions::nemesis)) return open(Format("{}={}", option.name, value));
       if (AnyFaultHas({value}, kForcesElections))
         return open("order=" + RequestedFault(value).shape.value_or(kStrikesKind));
       return value == "none" || open("fault=" + value) || open("shape=" + value) ||

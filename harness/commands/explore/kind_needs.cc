@@ -8,7 +8,7 @@
 #include "harness/history/faults/requested_fault.h"
 #include "harness/plan/plan_clocks.h"
 #include "harness/run/nodes/shard_mover.h"
-#include "nemesis/sequences/move_strikes.h"
+#include "nemesis/sequences/move_faults.h"
 #include "nemesis/storm_names.h"
 #include "workloads/registry.h"
 #include "workloads/types/data_types.h"
@@ -87,7 +87,7 @@ std::string SequenceOfAimedWrites(const SearchSpace& space) {
 bool MayHurry(const SearchSpace& space) {
   const Plan& base = space.base();
   return !space.Fixed("time-rate") && base.target->storms.variant.empty() &&
-         !WantsFasterTime(base) && WhyNoFasterTime(base).empty();
+         !WantsFasterTime(base) && CheckFasterTime(base);
 }
 
 }  // namespace cleave

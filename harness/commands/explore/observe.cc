@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/base/words.h"
+#include "harness/base/format.h"
 #include "harness/commands/explore/kinds.h"
 #include "harness/commands/explore/memory.h"
 #include "harness/commands/suite/run_files.h"
@@ -15,7 +15,7 @@
 #include "harness/record/run_effort.h"
 #include "harness/record/slow_store.h"
 #include "nemesis/registry.h"
-#include "nemesis/sequences/move_strikes.h"
+#include "nemesis/sequences/move_faults.h"
 #include "nemesis/sequences/sequences.h"
 #include "nemesis/storm_names.h"
 #include "reports/html.h"
@@ -40,7 +40,7 @@ void AddLogTemplates(const fs::path& directory, std::set<std::string>* signs) {
       if (file.path().extension() != ".log") continue;
       for (const std::string& line : LastLinesOf(file)) {
         const std::string words = LogTemplate(line);
-        if (!words.empty() && signs->size() < kMostSigns) signs->insert("log: " + words);
+        if (!words.empty() && signs->size() < kMostSigns) signs->insert(Format("log: {}", words));
       }
     }
   }
@@ -73,7 +73,8 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
   std::vector<double> failovers;
   for (const Json& event : ListAt(results, "sequences")) {
     if (event.contains("played")) covered.insert("sequence=" + TextAt(event, "played"));
-    if (event.contains(kMoveTurn)) covered.insert(Join({kMoveTurn, TextAt(event, kMoveTurn)}, "="));
+    if (event.contains(kMoveTurn))
+      covered.insert(Format("{}={}", kMoveTurn, TextAt(event, kMoveTurn)));
     if (event.contains("failover-ms"))
       failovers.push_back(static_cast<double>(CountAt(event, "failover-ms")) / 1000);
     if (!event.contains("slow-failover-ms")) continue;
@@ -89,9 +90,9 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
     const std::string fault = RequestedFault(value).fault;
     if (!choice.starts_with("shape=") || covered.contains("fault=" + fault)) covered.insert(choice);
   }
-  if (!struck_requests) covered.erase(std::string("order=") + kStrikesKind);
+  if (!struck_requests) covered.erase(Format("order={}", kStrikesKind));
   for (const Json& unseen : ListAt(judgement.DataOf("snapshots"), "unseen")) {
-    if (unseen == StormWord(kSnapshotsStorm)) covered.erase(std::string("order=") + kSnapshotsKind);
+    if (unseen == StormWord(kSnapshotsStorm)) covered.erase(Format("order={}", kSnapshotsKind));
     if (unseen.is_string()) covered.erase("sequence=" + unseen.get<std::string>());
   }
   if (effort && effort->nodes > 1)
@@ -101,13 +102,13 @@ void ObserveRun(const fs::path& directory, ExploredRun* run) {
 
   if (!failovers.empty()) {
     run->failover = MedianOf(failovers) * TimeRateOf(*run);
-    signs.insert("failovers: " + std::to_string(failovers.size()));
+    signs.insert(Format("failovers: {}", failovers.size()));
   }
   run->pace = At(results, "pace");
   const Json& asked = At(availability, "asked-ms");
   if (asked.is_number()) run->overhead -= asked.get<double>() / 1000;
   for (const auto& error : At(total, "errors").items())
-    signs.insert("error: " + Shorten(error.key(), 80));
+    signs.insert(Format("error: {}", Shorten(error.key(), 80)));
   for (const Json& id : ListAt(judgement.DataOf("assertions"), "reached"))
     signs.insert(kSignOfAssertion + DumpJson(id));
   AddLogTemplates(directory, &signs);

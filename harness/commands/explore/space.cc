@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/commands/explore/kind_needs.h"
 #include "harness/commands/explore/kinds.h"
@@ -28,7 +29,7 @@ namespace {
 
 std::vector<std::string> Both(std::vector<std::string> first,
                               const std::vector<std::string>& second) {
-  first.insert(first.end(), second.begin(), second.end());
+  first.append_range(second);
   return first;
 }
 
@@ -116,11 +117,11 @@ bool SearchSpace::Has(std::string_view dimension, const std::string& value) cons
 
 void SearchSpace::Add(const std::string& dimension, const std::string& value, double weight,
                       const std::string& why_not) {
-  if (setup_.refused.contains(dimension + "=" + value)) {
-    items_[dimension + "=" + value] = kServerRefusesIt;
+  if (setup_.refused.contains(Format("{}={}", dimension, value))) {
+    items_[Format("{}={}", dimension, value)] = kServerRefusesIt;
     return;
   }
-  items_[dimension + "=" + value] = why_not.substr(0, why_not.find('\n'));
+  items_[Format("{}={}", dimension, value)] = why_not.substr(0, why_not.find('\n'));
   if (why_not.empty()) values_[dimension].emplace_back(value, weight);
 }
 
@@ -177,7 +178,7 @@ void SearchSpace::AddWorkloads() {
 
 void SearchSpace::AddRequests() {
   if (base_.target->api.empty() || Fixed("workload") || Fixed("beside") ||
-      items_.contains(std::string("workload=") + kApiWorkload)) {
+      items_.contains(Format("workload={}", kApiWorkload))) {
     return;
   }
   std::string why_not = kNeedNotSurvive;
@@ -216,15 +217,16 @@ void SearchSpace::AddRareVariants() {
   std::vector<std::string> variants = target.rare_variants;
   const auto needs = [this](const char* fault) {
     return !Fixed("nemesis") && !Fixed("schedule") && !IsAvoided(limits_.avoid, fault) &&
-           !items_.contains(std::string("shape=") + fault + ":one");
+           !items_.contains(Format("shape={}:one", fault));
   };
   if (target.replaces_nodes && limits_.nodes >= 3 && needs("replace"))
     variants.emplace_back("--nemesis replace --nemesis-interval 5s");
   const std::string release = ReleaseIn(target, base_.options.target_flags);
   const std::string older = release.empty() ? "" : ReleaseBefore(target, release);
   if (!older.empty() && needs("upgrade")) {
-    variants.push_back("--release " + older + " --nemesis upgrade:for-good --nemesis-interval 5s " +
-                       "--upgrade '--release " + release + "'");
+    variants.push_back(Format(
+        "--release {} --nemesis upgrade:for-good --nemesis-interval 5s --upgrade '--release {}'",
+        older, release));
   }
   for (const std::string& variant : variants) {
     const TestRequest options = RareVariant(variant);
@@ -255,7 +257,7 @@ void SearchSpace::AddVariants() {
       setup_.plan(setup_.request.With(Variant(variant)));
     } catch (const UsageError& error) {
       if (!base_.options.run.empty()) continue;  // It may be for Cleave's own workloads.
-      throw UsageError(Join({"the target's variant", variant, "is wrong:", error.what()}, " "));
+      throw UsageError(Format("the target's variant {} is wrong: {}", variant, error.what()));
     }
     Add("variant", variant, static_cast<double>(std::ranges::count(variants, variant)));
   }
@@ -281,7 +283,7 @@ void SearchSpace::AddSettings() {
       return Variant(variant.first).options().target_flags.contains(flag.name);
     };
     if (std::ranges::any_of(Values("variant"), sets)) continue;
-    for (const std::string& value : flag.tries) Add("tuning", flag.name + "=" + value, 1);
+    for (const std::string& value : flag.tries) Add("tuning", Format("{}={}", flag.name, value), 1);
     Add("tuning", flag.name + kUnsetSetting, 1);
   }
 }
@@ -350,7 +352,7 @@ void SearchSpace::AddFault(const FaultInfo& fault, const std::vector<std::string
 }
 
 void SearchSpace::AddAction(const StoreAction& action) {
-  std::string why_not = WhyNoAction(action, base_.options);
+  std::string why_not = CheckActionFits(action, base_.options).error_or("");
   if (base_.options.running)
     why_not = "a running store gets only the admin operations that --nemesis names";
   if (IsAvoided(limits_.avoid, action.name)) why_not = kNeedNotSurvive;

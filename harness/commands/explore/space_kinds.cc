@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/commands/explore/kind_needs.h"
 #include "harness/commands/explore/kinds.h"
@@ -39,7 +40,7 @@ void SearchSpace::AddOrders() {
   }
   std::string why_not;
   for (const std::string option : {"sequences", "nemesis-overlap", "calm", "during"}) {
-    if (Fixed(option)) why_not = "--" + option + " asks for random faults";
+    if (Fixed(option)) why_not = Format("--{} asks for random faults", option);
   }
   if (!Fixed("nemesis") && why_not.empty()) AddStrikes();
   if (!limits_.roles.empty()) return AddKindsOfStack(why_not);
@@ -114,7 +115,8 @@ void SearchSpace::AddFocusedKinds() {
   }
   if (const std::string& variant = base_.target->storms.variant; storms && !variant.empty()) {
     const std::string why_not = Refusal(Variant(variant));
-    if (!why_not.empty()) throw UsageError("the variant in \"storm\" is wrong: " + why_not);
+    if (!why_not.empty())
+      throw UsageError(Format("the variant in \"storm\" is wrong: {}", why_not));
   }
   AddKind(kPointsKind, std::ranges::any_of(Values("fault"), [](const auto& fault) {
             return StrikesAtPoints(*FindFault(fault.first));

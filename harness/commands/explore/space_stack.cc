@@ -2,6 +2,7 @@
 // a role, because "the leader" or "a majority" of all nodes would mean nothing.
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/commands/explore/kinds.h"
 #include "harness/commands/explore/space.h"
 #include "nemesis/points/point_fault.h"
@@ -21,7 +22,7 @@ std::vector<std::string> SearchSpace::ShapesOnRoles(const FaultInfo& fault) cons
     // Most applications write no files, so a bad disk would do nothing.
     if (!role.store && fault.package == "disk" && !fault.Has(kEndsServers)) continue;
     if (!RoleSurvives(role, fault.name, limits_.avoid)) continue;
-    words.push_back(fault.name + ":" + role.name + ":one");
+    words.push_back(Format("{}:{}:one", fault.name, role.name));
   }
   return words;
 }

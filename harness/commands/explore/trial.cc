@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "harness/base/words.h"
+#include "harness/base/format.h"
 #include "harness/commands/explore/aims.h"
 #include "harness/commands/explore/kind_needs.h"
 #include "harness/commands/explore/trial_faults.h"
@@ -77,7 +77,7 @@ class Trial {
     }
     // A run that has diverged waits for all of this time.
     if (OnlyConverges(Base().consistency)) {
-      Set("recovery-time", std::to_string(kConvergenceTime / kSecond) + "s");
+      Set("recovery-time", Format("{}s", kConvergenceTime / kSecond));
     }
     if (workload.keyed && kind.name == kCalmKind) {
       Set("key-count", turns_.PickListed(space_, "key-count", {"0", "3"}));
@@ -110,7 +110,7 @@ class Trial {
     seconds = faults.seconds;
     if (kind.name.empty() && !space_.Values("fault").empty())
       seconds = static_cast<double>(base.options.time_limit) / 1e9;
-    Set("time-limit", std::to_string(std::lround(std::min(seconds, most))) + "s");
+    Set("time-limit", Format("{}s", std::lround(std::min(seconds, most))));
     return options_;
   }
 

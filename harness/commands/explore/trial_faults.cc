@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/commands/explore/aims.h"
 #include "harness/commands/explore/kind_needs.h"
@@ -15,7 +16,7 @@
 #include "nemesis/points/log_stall_fault.h"
 #include "nemesis/points/point_fault.h"
 #include "nemesis/registry.h"
-#include "nemesis/sequences/move_strikes.h"
+#include "nemesis/sequences/move_faults.h"
 
 namespace cleave {
 namespace {
@@ -76,7 +77,7 @@ class FaultChooser {
   }
 
   void SetInterval(double seconds) {
-    Set("nemesis-interval", std::to_string(100 * std::lround(10 * seconds)) + "ms");
+    Set("nemesis-interval", Format("{}ms", 100 * std::lround(10 * seconds)));
   }
 
   /// Stalls at log lines test nothing if the server is silent, so they only join other faults.
@@ -184,7 +185,7 @@ class FaultChooser {
     // A queue may take much longer than a failover to hand a dead worker's job to another worker.
     if (!space_.base().target->traits.effects.empty()) return;
     const double recovery = std::max(seconds, kFailoversPerRecovery * trial_.failover);
-    Set("recovery-time", std::to_string(std::lround(recovery)) + "s");
+    Set("recovery-time", Format("{}s", std::lround(recovery)));
   }
 
   /// About half of the storms get one or two.
@@ -394,7 +395,7 @@ class FaultChooser {
       return IsMove(*FindAction(space_.base().target->actions, name));
     }));
     for (const auto& [start, faults] : FaultsFor(SequenceNamed(kMovesSequence), space_.limits())) {
-      if (start != kAnyAction) faults_.insert(faults_.end(), faults.begin(), faults.end());
+      if (start != kAnyAction) faults_.append_range(faults);
     }
     beat_ = std::max(beat_, kFirstBeat);
     // A store that only converges gets the time for that instead.
@@ -403,7 +404,7 @@ class FaultChooser {
     const uint64_t length = MoveTour().Length();
     const uint64_t first = Random::For(turns_.tonight().first_seed, "moves").Below(length);
     const std::string turn = std::to_string(first + kStrikesOfRun * turns_.RunsOfKind());
-    Play({Join({kMovesSequence, turn}, ":")}, kStrikesOfRun, kBeatsPerSequence);
+    Play({Format("{}:{}", kMovesSequence, turn)}, kStrikesOfRun, kBeatsPerSequence);
   }
 
   /// Each action meets each sequence that aims at one. Or crashes come at any time, because what

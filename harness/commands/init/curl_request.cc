@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <deque>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
@@ -71,7 +72,7 @@ class CurlTranslator {
       std::string rest = is_long ? "" : word.substr(2);
       if (option.has_value && rest.empty()) {
         words.pop_front();
-        if (words.empty()) throw UsageError("curl's option " + word + " lacks its value");
+        if (words.empty()) throw UsageError(Format("curl's option {} lacks its value", word));
         rest = words.front();
       }
       if (!option.has_value && !rest.empty()) words.insert(words.begin() + 1, "-" + rest);
@@ -83,7 +84,7 @@ class CurlTranslator {
  private:
   static const CurlOption* Find(const std::string& word) {
     for (const CurlOption& option : kCurlOptions) {
-      if (word == std::string("--") + option.name || word == std::string{'-', option.letter})
+      if (word == Format("--{}", option.name) || word == std::string{'-', option.letter})
         return &option;
     }
     return nullptr;
@@ -132,13 +133,15 @@ class CurlTranslator {
                             R"((?::(\d{1,5}|\{port\}))?([/?].*)?)");
     std::string scheme, login, host, port, path;
     if (!RE2::FullMatch(url_, kLocal, &scheme, &login, &host, &port, &path)) {
-      throw UsageError("curl's URL must lead to a node on localhost, and is '" + url_ + "'");
+      throw UsageError(Format("curl's URL must lead to a node on localhost, and is '{}'", url_));
     }
     if (scheme.empty()) scheme = "http";
     if (port.empty()) port = scheme == "http" ? "80" : "443";
     if (port != "{port}" && !std::ranges::contains(draft_.ports, std::stoi(port))) {
-      throw UsageError("curl asks port " + port + ", which is not among --ports. These are the " +
-                       "ports on which the nodes serve their clients");
+      throw UsageError(
+          Format("curl asks port {}, which is not among --ports. These are the ports on which the "
+                 "nodes serve their clients",
+                 port));
     }
     if (!path.starts_with('/')) path.insert(0, "/");
     if (in_query_ && !data_.empty()) {

@@ -6,10 +6,10 @@
 
 #include <algorithm>
 #include <fstream>
-#include <sstream>
 
 #include "harness/base/folders.h"
 #include "harness/base/git.h"
+#include "harness/base/split.h"
 #include "targets/described/private_fields.h"
 
 namespace cleave {
@@ -53,8 +53,7 @@ bool IsTextFile(const fs::path& path) {
 
 UserPaths FilesUnderGit(const fs::path& folder) {
   UserPaths files;
-  std::istringstream names(GitOutput(folder, {"ls-files", "-z"}));
-  for (std::string name; std::getline(names, name, '\0');) {
+  for (const std::string& name : SplitAt(GitOutput(folder, {"ls-files", "-z"}), '\0')) {
     // Files such as .gitkeep only make an empty folder a part of the repository.
     if (!fs::path(name).filename().native().starts_with(".git")) files.insert(folder / name);
   }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 
 namespace cleave {
@@ -14,7 +15,7 @@ std::string JsonInALine(const Json& json) {
   for (const auto& [name, part] : json.items()) {
     parts.push_back((json.is_object() ? DumpJson(name) + ": " : "") + JsonInALine(part));
   }
-  return json.is_object() ? "{" + Join(parts) + "}" : "[" + Join(parts) + "]";
+  return json.is_object() ? "{" + Join(parts) + "}" : Format("[{}]", Join(parts));
 }
 
 std::string JsonInLines(const Json& json, const std::map<std::string, std::string>& comments,
@@ -27,11 +28,11 @@ std::string JsonInLines(const Json& json, const std::map<std::string, std::strin
   const std::string inner = indent + "  ";
   for (const auto& [name, part] : json.items()) {
     std::string& text = parts.emplace_back(inner);
-    if (comments.contains(name)) text += Join({"// ", comments.at(name), "\n", inner}, "");
+    if (comments.contains(name)) text += Format("// {}\n{}", comments.at(name), inner);
     if (json.is_object()) text += DumpJson(name) + ": ";
     text += JsonInLines(part, comments, inner, of_files || name == "files");
   }
-  return line.front() + ("\n" + Join(parts, ",\n") + "\n" + indent) + line.back();
+  return line.front() + (Format("\n{}\n{}", Join(parts, ",\n"), indent)) + line.back();
 }
 
 }  // namespace
@@ -43,8 +44,10 @@ void Draft::Note(const std::string& note) {
 std::string Draft::Text() const {
   std::string offered;
   for (const std::string& line : offers) offered += "\n  // " + line;
-  return "// How Cleave runs this store. docs/target-files.md explains each key.\n" +
-         JsonInLines(json, comments, "").insert(1, offered) + "\n";
+  return Format(
+      "// How Cleave runs this store. docs/target-files.md explains each key.\n"
+      "{}\n",
+      JsonInLines(json, comments, "").insert(1, offered));
 }
 
 }  // namespace cleave

@@ -2,6 +2,7 @@
 #include <re2/re2.h>
 
 #include "harness/base/child_process.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/commands/init/draft.h"
@@ -47,13 +48,13 @@ std::string AssignmentsForLine(const std::string& line, Draft* draft) {
     if (MayBeSecret(value, {std::from_range, draft->ports}) || RE2::PartialMatch(value, "'")) {
       draft->json["environment"][name]["from"] = name;
     } else {
-      assignments.insert(name + "='" + value + "'; ");
+      assignments.insert(Format("{}='{}'; ", name, value));
     }
   }
   for (const std::string& word : MatchesInLine(line, R"(([\w./+-]+))")) {
     if (word.contains('/') || FindUserProgram(word).empty()) continue;
     const std::string folder = std::filesystem::path(ProgramOfUser(word, *draft)).parent_path();
-    if (!folder.empty()) assignments.insert("PATH=\"" + folder + ":$PATH\"; ");
+    if (!folder.empty()) assignments.insert(Format("PATH=\"{}:$PATH\"; ", folder));
   }
   return Join({assignments.begin(), assignments.end()}, "");
 }
@@ -64,7 +65,7 @@ std::string LineForBash(std::string line, Draft* draft) {
   RE2::Replace(&line, R"(^\s*\$\s+)", "");  // the prompt in a README
   RE2::Replace(&line, R"(([^&\\])&\s*$)", "\\1");
   if (const std::string why = WhatMisleadsInLine(line); !why.empty())
-    throw UsageError("in `" + WithoutSecrets(line) + "`, " + why);
+    throw UsageError(Format("in `{}`, {}", WithoutSecrets(line), why));
   line.insert(0, AssignmentsForLine(line, draft));
   RE2::GlobalReplace(&line, R"(\$\{([A-Za-z]\w*)\})", R"(${{\1}})");
   return AroundPlaceholders(line, *draft, WithoutPlaceholders);

@@ -6,6 +6,7 @@
 #include <boost/crc.hpp>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
@@ -19,7 +20,7 @@ constexpr const char* kFailedDraft = "// `cleave init` replaces this draft unles
 std::string MarkedAsFailed(const std::string& text) {
   boost::crc_32_type sum;
   sum.process_bytes(text.data(), text.size());
-  return text + kFailedDraft + std::to_string(sum.checksum()) + "\n";
+  return Format("{}{}{}\n", text, kFailedDraft, sum.checksum());
 }
 
 /// Commands have placeholders. A path in any other key begins at the folder of the file.
@@ -56,8 +57,8 @@ void RequireFreeName(const std::string& file) {
   if (!exists(status)) return;
   const std::string text = is_regular_file(status) ? ContentOfFile(file) : "";
   if (text == MarkedAsFailed(text.substr(0, text.rfind(kFailedDraft)))) return;
-  throw UsageError(file +
-                   " exists already, so nothing was written: remove it, or choose another name");
+  throw UsageError(
+      Format("{} exists already, so nothing was written: remove it, or choose another name", file));
 }
 
 void SaveDraft(const std::string& file, const std::string& text, bool fits) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "harness/base/child_process.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/suggest.h"
 #include "harness/base/unprivileged.h"
@@ -55,10 +56,10 @@ Json CommandForAnyNode(const ShellCommand& command, Draft* draft, std::string* i
     words.insert(words.begin(), command.variables.begin(), command.variables.end());
     words.insert(words.begin(), "env");
   }
-  const std::string all = Join(words) + " " + (input != nullptr ? *input : "");
+  const std::string all = Format("{} {}", Join(words), input != nullptr ? *input : "");
   std::set<std::string> named;
   for (const int port : draft->ports) {
-    const std::string pattern = "\\b" + std::to_string(port) + "\\b";
+    const std::string pattern = Format("\\b{}\\b", port);
     if (RE2::PartialMatch(all, pattern)) named.insert(pattern);
   }
   if (named.size() != 1 && !all.contains("{port}")) {
@@ -164,12 +165,14 @@ void DraftClient(const std::string& url_or_command, Draft* draft) {
   std::string start, address, rest, port;
   RE2::FullMatch(commands[0].words[0], kUrl, &start, &address, &rest);
   if (!RE2::FullMatch(address, kLocal, &port)) {
-    throw UsageError("the URL of --client must name a port on localhost, and has '" + address +
-                     "'. For a store that runs already, use `cleave test --connect`");
+    throw UsageError(
+        Format("the URL of --client must name a port on localhost, and has '{}'. For a store that "
+               "runs already, use `cleave test --connect`",
+               address));
   }
   const auto is_named = [&port](int one) { return std::to_string(one) == port; };
   if (port != "{port}" && std::ranges::none_of(draft->ports, is_named)) {
-    throw UsageError("--client names port " + port + ", which is not among --ports");
+    throw UsageError(Format("--client names port {}, which is not among --ports", port));
   }
   // A PostgreSQL client logs in as the user, unless the URL names another one.
   if (start.starts_with("postgres") && !start.ends_with('@')) start += NameOfUser() + "@";

@@ -6,8 +6,8 @@
 
 #include "harness/base/child_process.h"
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
-#include "harness/base/words.h"
 #include "harness/commands/init/draft_file.h"
 #include "harness/commands/init/store_layout.h"
 #include "harness/project/script/launchers.h"
@@ -95,13 +95,14 @@ std::string ProgramOfUser(const std::string& word, const Draft& draft) {
       is_path ? draft.folder / word : std::filesystem::path(FindUserProgram(word));
   if (is_path && (draft.is_early || draft.made.contains(found.lexically_normal()))) return word;
   if (access(found.c_str(), X_OK) != 0 || is_directory(found)) {
-    throw UsageError("there is no executable program " + word +
-                     (is_path ? " in " + draft.folder.string() : " in your PATH") +
-                     ": build it first, and run `cleave init` where you would start it");
+    throw UsageError(
+        Format("there is no executable program {}{}: build it first, and run `cleave init` where "
+               "you would start it",
+               word, is_path ? Format(" in {}", draft.folder.string()) : " in your PATH"));
   }
   if (is_path) return word;
-  const std::string usual = ":" + MinimalEnvironment({}).at("PATH") + ":";
-  const bool known = usual.contains(":" + found.parent_path().string() + ":");
+  const std::string usual = Format(":{}:", MinimalEnvironment({}).at("PATH"));
+  const bool known = usual.contains(Format(":{}:", found.parent_path().string()));
   return known ? word : absolute(found).string();
 }
 
@@ -126,7 +127,7 @@ void DraftStart(StoreLayout layout, Draft* draft) {
   } else {
     json["start"] = SharedStart(starts, draft->ports);
   }
-  draft->ports.insert(draft->ports.end(), layout.inseparable.begin(), layout.inseparable.end());
+  draft->ports.append_range(layout.inseparable);
   draft->comments.erase("start");
   if (!layout.once.empty())
     draft->comments["start"] =

@@ -3,6 +3,7 @@
 
 #include <re2/re2.h>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/commands/init/draft_file.h"
 #include "harness/commands/init/learn/cas.h"
@@ -53,9 +54,10 @@ Draft FirstDraft(const std::string& name, const ReadmeCommands& commands, const 
   DraftStart(layout, &draft);
   for (const std::string& note : layout.notes) draft.Note(note);
   if (!layout.inseparable.empty()) {
-    draft.Note("one node listens on the ports " + DumpJson(layout.inseparable) +
-               ". If these are several servers, no partition can cut them apart, and each verdict "
-               "will say so. To test them, give --start a command for each.");
+    draft.Note(Format(
+        "one node listens on the ports {}. If these are several servers, no partition can cut them "
+        "apart, and each verdict will say so. To test them, give --start a command for each.",
+        DumpJson(layout.inseparable)));
   }
   if (!commands.promises.empty()) draft.json["promises"] = commands.promises;
   draft.json["ready"] = "tcp://{ip}:{port}";

@@ -1,6 +1,7 @@
 // Translates a grpcurl command into the call that it would make.
 #include <re2/re2.h>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/text.h"
 #include "harness/commands/init/draft.h"
@@ -12,7 +13,8 @@ namespace {
 Json BodyOfGrpcurl(std::string text) {
   if (TryParseJson(text).is_discarded()) RE2::GlobalReplace(&text, R"(:\s*(\{\w+\}))", R"(:"\1")");
   Json body = TryParseJson(text);
-  if (!body.is_object()) throw UsageError("grpcurl's -d must be an object of JSON, not " + text);
+  if (!body.is_object())
+    throw UsageError(Format("grpcurl's -d must be an object of JSON, not {}", text));
   return body;
 }
 
@@ -38,7 +40,7 @@ Json RequestOfGrpcurl(const std::vector<std::string>& words, Draft* draft) {
     if (RE2::FullMatch(name, "plaintext|insecure|emit-defaults|vv?")) continue;
     if (!RE2::FullMatch(name,
                         "d|H|rpc-header|proto|protoset|import-path|cacert|cert|key|max-time")) {
-      throw UsageError("Cleave cannot translate grpcurl's option -" + name);
+      throw UsageError(Format("Cleave cannot translate grpcurl's option -{}", name));
     }
     if (value.empty() && i + 1 < words.size()) value = words[++i];
     if (name == "d") request["body"] = BodyOfGrpcurl(value);

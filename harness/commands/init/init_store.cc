@@ -5,6 +5,7 @@
 
 #include "harness/base/bad_usage.h"
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/shared_text.h"
 #include "harness/base/suggest.h"
 #include "harness/cluster/processes/relay_signals.h"
@@ -34,7 +35,7 @@ namespace cleave {
 namespace {
 
 void PrintNotes(Draft* draft) {
-  for (const std::string& note : draft->notes) std::cout << Wrapped("note:  " + note + "\n");
+  for (const std::string& note : draft->notes) std::cout << Wrapped(Format("note:  {}\n", note));
   std::cout.flush();
   draft->notes.clear();
 }
@@ -65,10 +66,10 @@ std::string NamesOfOptions(const FirstOptions& options) {
 }
 
 /// A server that has ended explains more than any response does.
-asio::awaitable<void> ExperimentAndFindDead(const RehearsedStore& stage,
+asio::awaitable<void> ExperimentAndFindDead(const RehearsedStore& rehearsed,
                                             std::vector<ObservedCall>* calls, std::string* dead) {
-  co_await ExperimentWithClients(stage, calls);
-  for (const auto& node : stage.cluster.nodes()) {
+  co_await ExperimentWithClients(rehearsed, calls);
+  for (const auto& node : rehearsed.cluster.nodes()) {
     if (dead->empty() && !node->Running()) *dead = DescribeNode(*node);
   }
 }
@@ -113,7 +114,7 @@ class DraftRehearsals {
     int progress;    // of the first
   };
 
-  std::filesystem::path NextFolder() { return folder_ / ("start-" + std::to_string(++starts_)); }
+  std::filesystem::path NextFolder() { return folder_ / (Format("start-{}", ++starts_)); }
 
   Rehearsal Try(const Draft& draft, const RehearsalStep& instead = nullptr) {
     latest_.Set(TextToSave(draft));
@@ -172,12 +173,13 @@ class DraftRehearsals {
     }
     if (commands_.client.starts_with("redis://")) {
       std::cout << "Starting it again, to see which data types it serves." << std::endl;
-      Try(*draft, [draft](const RehearsedStore& stage) { return LearnOffers(stage, draft); });
+      Try(*draft,
+          [draft](const RehearsedStore& rehearsed) { return LearnOffers(rehearsed, draft); });
     }
     ChooseFirstOptions(draft, [this](const Draft& tried, bool without_first) {
       Comeback seen = Comeback::kUntried;
-      Try(tried, [&](const RehearsedStore& stage) {
-        return TryRestarts(stage, stores_data_, without_first, &seen);
+      Try(tried, [&](const RehearsedStore& rehearsed) {
+        return TryRestarts(rehearsed, stores_data_, without_first, &seen);
       });
       return seen;
     });
@@ -200,11 +202,13 @@ class DraftRehearsals {
     constexpr size_t kFewestNodes = 4;
     if (layout_.nodes.size() < kFewestNodes || !stores_data_ || !commands_.client.empty()) return;
     std::cout << "Starting it again, to see which nodes get each key." << std::endl;
-    const auto learn = [draft](const RehearsedStore& stage) { return LearnGroups(stage, draft); };
+    const auto learn = [draft](const RehearsedStore& rehearsed) {
+      return LearnGroups(rehearsed, draft);
+    };
     try {
       Rehearse(PlanOf(*draft), NextFolder(), learn, {.disks = true});
     } catch (const std::runtime_error& error) {
-      draft->Note(std::string("Cleave could not look for replica groups: ") + error.what());
+      draft->Note(Format("Cleave could not look for replica groups: {}", error.what()));
     }
     PrintNotes(draft);
   }
@@ -214,8 +218,8 @@ class DraftRehearsals {
     std::cout << "Starting the store, to see how it responds." << std::endl;
     std::vector<ObservedCall> calls;
     std::string dead;
-    Rehearsal seen = Try(*draft, [&](const RehearsedStore& stage) {
-      return ExperimentAndFindDead(stage, &calls, &dead);
+    Rehearsal seen = Try(*draft, [&](const RehearsedStore& rehearsed) {
+      return ExperimentAndFindDead(rehearsed, &calls, &dead);
     });
     LearnRoles(&calls, &layout_);
     if (const std::string note = NoteOnRoles(layout_); !note.empty()) draft->Note(note);
@@ -292,7 +296,8 @@ class DraftRehearsals {
     const auto trial = [&](const FirstOptions& once, bool without_first) {
       if (!once.empty() && !budget.AllowsMore()) return Comeback::kUntried;
       std::cout << "Starting it again, to try a restart"
-                << (once.empty() ? "" : " without " + NamesOfOptions(once)) << "." << std::endl;
+                << (once.empty() ? "" : Format(" without {}", NamesOfOptions(once))) << "."
+                << std::endl;
       StoreLayout layout = layout_;
       layout.once = once;
       Draft tried = *draft;
@@ -314,19 +319,21 @@ class DraftRehearsals {
     DraftFurtherRequests(commands_, draft);
     if (!commands_.cas.empty()) {
       std::cout << "Starting it again, to see how it compares and sets." << std::endl;
-      Try(*draft, [draft](const RehearsedStore& stage) { return LearnCas(stage, draft); });
+      Try(*draft, [draft](const RehearsedStore& rehearsed) { return LearnCas(rehearsed, draft); });
       DropUnlearntCas(draft);
       PrintNotes(draft);
     }
     if (!commands_.remove.empty()) {
       std::cout << "Starting it again, to see how it deletes." << std::endl;
       Json& request = draft->json["client"]["register"]["delete"];
-      Try(*draft, [&](const RehearsedStore& stage) { return LearnDeletes(stage, &request); });
+      Try(*draft,
+          [&](const RehearsedStore& rehearsed) { return LearnDeletes(rehearsed, &request); });
     }
     if (commands_.status.empty()) return;
     std::cout << "Starting it again, to see its status during failovers." << std::endl;
     Json rules = Json::object();
-    Try(*draft, [&](const RehearsedStore& stage) { return LearnStatusPage(stage, &rules); });
+    Try(*draft,
+        [&](const RehearsedStore& rehearsed) { return LearnStatusPage(rehearsed, &rules); });
     draft->json["leader"].update(rules);
     if (rules.empty()) {
       draft->json.erase("leader");
@@ -348,7 +355,7 @@ class DraftRehearsals {
     SaveDraft(file_, TextToSave(draft), last.Fits());
     std::cout << "\n" << ScreenOf(last) << "\nwrote " << file_ << "\n" << NextStep(draft, last);
     for (const std::string& question : draft.questions)
-      std::cout << Wrapped("But first answer this. " + question + "\n");
+      std::cout << Wrapped(Format("But first answer this. {}\n", question));
     return last.Fits() ? 0 : kEnvironment;
   }
 
@@ -364,17 +371,19 @@ class DraftRehearsals {
   std::string NextStep(const Draft& draft, const Rehearsal& last) const {
     const std::string cleave = "\n  " + CleaveAsCalled();
     if (!draft.has_rules) {
-      return "Fix the problem, and run `init` again. Or write the rules in place of each \"?\", "
-             "and try them in a dry run:" +
-             cleave + " doctor " + file_ + "\n";
+      return Format(
+          "Fix the problem, and run `init` again. Or write the rules in place of each \"?\", and "
+          "try them in a dry run:{} doctor {}\n",
+          cleave, file_);
     }
     if (last.MayBeBug()) {
-      return "If the file is wrong, fix it there, and make a dry run:" + cleave + " doctor " +
-             file_ + "\nIf it is right, a test will show the bug:" + cleave + " test " + file_ +
-             "\n";
+      return Format(
+          "If the file is wrong, fix it there, and make a dry run:{} doctor {}\n"
+          "If it is right, a test will show the bug:{} test {}\n",
+          cleave, file_, cleave, file_);
     }
     if (!last.Fits())
-      return "Fix the problem there, and make a dry run:" + cleave + " doctor " + file_ + "\n";
+      return Format("Fix the problem there, and make a dry run:{} doctor {}\n", cleave, file_);
     // The store's sources may have a folder of that name.
     const Json& data = draft.json.at("data_paths");
     const bool taken =
@@ -383,9 +392,10 @@ class DraftRehearsals {
     const std::string words = file_ + (taken ? " --store runs\n" : "\n");
     const std::string why =
         taken ? ". Without --store, the results would go into your folder ./store" : "";
-    return "Now test the store" + why + ":" + cleave + " test " + words +
-           "One test can miss a bug, so then search with many faults:" + cleave + " explore " +
-           words;
+    return Format(
+        "Now test the store{}:{} test {}One test can miss a bug, so then search with many "
+        "faults:{} explore {}",
+        why, cleave, words, cleave, words);
   }
 
   const std::string name_, file_;

@@ -8,6 +8,7 @@
 #include <filesystem>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/project/script/script_secrets.h"
 #include "harness/record/logins/secrets.h"
@@ -64,7 +65,7 @@ class ShellSplitter {
 
  private:
   [[noreturn]] void Refuse(const std::string& why) const {
-    throw UsageError("in `" + WithoutSecrets(line_) + "`, " + why);
+    throw UsageError(Format("in `{}`, {}", WithoutSecrets(line_), why));
   }
 
   char Next() {
@@ -120,7 +121,7 @@ class ShellSplitter {
     const char* const value = std::getenv(name.c_str());
     static const RE2 kOfBash(R"(S?RANDOM|E?UID|PPID|HOSTNAME|SECONDS|EPOCH\w+|BASH\w*)");
     if (RE2::FullMatch(name, kOfBash)) throw NeedsShell();
-    if (value == nullptr) Refuse("the variable " + name + " is not set: export it");
+    if (value == nullptr) Refuse(Format("the variable {} is not set: export it", name));
     if (!quoted && RE2::PartialMatch(value, R"(^$|\s)")) throw NeedsShell();
     if (secrets_ == nullptr || !MayBeSecret(value, ports_)) return value;
     secrets_->insert(name);

@@ -4,10 +4,10 @@
 #include <re2/re2.h>
 
 #include <array>
-#include <format>
 #include <iostream>
 
 #include "harness/base/consent.h"
+#include "harness/base/format.h"
 #include "harness/history/verdict_words.h"
 #include "reports/screen/wrapped.h"
 
@@ -26,7 +26,7 @@ void TellProblem(const Rehearsal& seen) {
     const size_t to = words.rfind(' ', words.size() - kShownOfEachEnd);
     if (to != std::string::npos && from < to) words.replace(from, to - from, " …");
   }
-  std::cout << Wrapped("  " + problem->subject + ": " + words + "\n") << std::flush;
+  std::cout << Wrapped(Format("  {}: {}\n", problem->subject, words)) << std::flush;
 }
 
 void TellComeback(Comeback seen, std::vector<ResponseKind> kinds) {
@@ -46,9 +46,9 @@ bool TrialBudget::AllowsMore() {
   const auto spent = std::chrono::steady_clock::now() - began_;
   const auto each = spent / std::max(1, trials_);
   if (agreed_ || spent + each < std::chrono::minutes(2)) return agreed_.value_or(true);
-  std::cout << Wrapped(std::format(
-                   "Cleave can try restarts without further options, at about {} each.\n",
-                   Duration(std::chrono::nanoseconds(each).count())))
+  std::cout << Wrapped(
+                   Format("Cleave can try restarts without further options, at about {} each.\n",
+                          Duration(std::chrono::nanoseconds(each).count())))
             << std::flush;
   agreed_ = UserAgrees();
   if (!*agreed_) {

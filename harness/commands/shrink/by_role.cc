@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/commands/shrink/scenario.h"
 #include "nemesis/choice.h"
 #include "nemesis/points/log_stall_fault.h"
@@ -22,7 +23,7 @@ bool GroupsSayItAll(const Json& value) {
       if (a == b) continue;
       for (const Json& from : groups[a]) {
         for (const Json& to : groups[b]) {
-          links.emplace(from.get<std::string>() + ">" + to.get<std::string>());
+          links.emplace(Format("{}>{}", from.get<std::string>(), to.get<std::string>()));
         }
       }
     }

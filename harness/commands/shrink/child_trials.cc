@@ -3,6 +3,7 @@
 
 #include <cmath>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
 #include "harness/commands/shrink/original.h"
@@ -46,8 +47,7 @@ const Suite& ChildTrials::SuiteOf(const Scenario& scenario) {
   const std::string key = ScenarioKey(scenario);
   if (suites_.contains(key)) return suites_[key];
   const std::filesystem::path file =
-      directory_.path() /
-      (key == published_ ? "schedule.json" : "tried/" + std::to_string(++files_) + ".json");
+      directory_.path() / (key == published_ ? "schedule.json" : Format("tried/{}.json", ++files_));
   std::filesystem::create_directories(file.parent_path());
   ReplaceFile(file, ScheduleText(scenario));
   Suite suite;
@@ -107,7 +107,7 @@ void ChildTrials::Start(const Scenario& scenario, RunPool* pool,
                         const std::function<void(TrialResult)>& done) {
   const Suite& suite = SuiteOf(scenario);
   ChildRun run = {suite.tests.data(), scenario.seed.value_or(seeds_.Below(1'000'000'000)),
-                  "runs/" + std::to_string(++started_), suite.redact};
+                  Format("runs/{}", ++started_), suite.redact};
   run.order.haste = haste_;
   run.order.replaced_files = options_.replaced_files;
   for (const SeenAnomaly& wanted : options_.wanted) {
@@ -166,8 +166,8 @@ TrialResult ChildTrials::Collect(const Scenario& scenario, const RunAttempt& att
   ++runs_;
   if (haste_ > 0) Hurry(run);
   if (end == TrialEnd::kError && ++errors_ == runs_ && errors_ >= kHopeless) {
-    throw std::runtime_error("no run came to its end: " + attempt.reason + "\n  see " +
-                             run.string());
+    throw std::runtime_error(
+        Format("no run came to its end: {}\n  see {}", attempt.reason, run.string()));
   }
   if (options_.on_result) options_.on_result(end, attempt);
   for (const SeenAnomaly& seen : attempt.anomalies) {
@@ -177,7 +177,7 @@ TrialResult ChildTrials::Collect(const Scenario& scenario, const RunAttempt& att
   std::string needless = attempt.directory;
   if (end == TrialEnd::kFailed) needless.swap(examples_[ScenarioKey(scenario)]);
   if (end == TrialEnd::kOther) needless.swap(others_[attempt.anomalies[0].name]);
-  if (end == TrialEnd::kError) needless.swap(others_[attempt.error + " error"]);
+  if (end == TrialEnd::kError) needless.swap(others_[Format("{} error", attempt.error)]);
   const bool shown = options_.keep_all || ScenarioKey(scenario) == published_;
   if (end != TrialEnd::kFailed || !shown) RemoveServerData(run);
   if (!options_.keep_all && !needless.empty()) RemoveRuns(directory_.path() / needless);

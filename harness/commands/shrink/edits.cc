@@ -1,6 +1,8 @@
 // See edits.h.
 #include "harness/commands/shrink/edits.h"
 
+#include "harness/base/format.h"
+
 namespace cleave {
 namespace {
 
@@ -73,8 +75,8 @@ Scenario WithoutNodes(const Scenario& scenario, const std::set<int>& removed) {
   smaller.schedule.nodes = 0;
   std::map<std::string, std::string> names;
   for (int node = 1; node <= scenario.schedule.nodes; ++node) {
-    names["n" + std::to_string(node)] =
-        removed.contains(node) ? kGoneNode : "n" + std::to_string(++smaller.schedule.nodes);
+    names[Format("n{}", node)] =
+        removed.contains(node) ? kGoneNode : Format("n{}", ++smaller.schedule.nodes);
   }
   const auto rename = [&names](std::string* word) {
     if (names.contains(*word)) *word = names[*word];

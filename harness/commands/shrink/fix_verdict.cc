@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "harness/base/format.h"
 #include "harness/commands/suite/results/finding_odds.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/request/test_request.h"
@@ -26,7 +27,7 @@ size_t RunsIn(const ReplayEnds& ends) {
 std::string ChanceInWords(double chance) {
   constexpr double kTiny = 1e-6;
   if (chance < kTiny) return "less than 1 in a million";
-  return "1 in " + Grouped(static_cast<uint64_t>(1 / chance + kTiny));
+  return Format("1 in {}", Grouped(static_cast<uint64_t>(1 / chance + kTiny)));
 }
 
 FixVerdict TooRare(size_t failures, size_t runs) {
@@ -37,14 +38,17 @@ FixVerdict TooRare(size_t failures, size_t runs) {
   if (failures > 0) {
     const std::string cause =
         2 * failures > runs ? "there were too few runs" : "the old build failed too rarely";
-    return {FixVerdict::kCannotTell,
-            cause + " for the difference to mean anything. About " + Grouped(needed) +
-                " runs of each build would settle it",
-            needed};
+    return {
+        FixVerdict::kCannotTell,
+        Format(
+            "{} for the difference to mean anything. About {} runs of each build would settle it",
+            cause, Grouped(needed)),
+        needed};
   }
   return {FixVerdict::kCannotTell,
-          "the old build did not show the failure. If it still is the recorded build, at least " +
-              Grouped(needed) + " runs of each build would be needed to settle it",
+          Format("the old build did not show the failure. If it still is the recorded build, at "
+                 "least {} runs of each build would be needed to settle it",
+                 Grouped(needed)),
           needed};
 }
 
@@ -53,24 +57,24 @@ FixVerdict JudgeFixBy(double luck, ReplayEnds old_build, ReplayEnds new_build) {
   using enum TrialEnd;
   if (new_build[kFailed] > 0) {
     return {FixVerdict::kStillFails,
-            "the new build showed the failure in " + CountOf(new_build[kFailed], "run")};
+            Format("the new build showed the failure in {}", CountOf(new_build[kFailed], "run"))};
   }
   if (new_build[kOther] > 0) {
-    return {FixVerdict::kStillFails, "the new build showed another anomaly in " +
-                                         CountOf(new_build[kOther], "run") +
-                                         ", although not the recorded one"};
+    return {FixVerdict::kStillFails,
+            Format("the new build showed another anomaly in {}, although not the recorded one",
+                   CountOf(new_build[kOther], "run"))};
   }
   if (new_build[kError] > 0 || new_build[kUndecided] > new_build[kValid]) {
     return {FixVerdict::kCannotTell,
-            CountOf(new_build[kError] + new_build[kUndecided], "run") +
-                " of the new build had no verdict, which may hide the failure"};
+            Format("{} of the new build had no verdict, which may hide the failure",
+                   CountOf(new_build[kError] + new_build[kUndecided], "run"))};
   }
   if (new_build[kValid] == 0) return {FixVerdict::kCannotTell, "no run of the new build has ended"};
   const size_t old_runs = RunsIn(old_build);
   if (old_runs == 0) return {FixVerdict::kCannotTell, "no run of the old build has a verdict"};
   if (luck > kMostLuck * (1 + 1e-9)) return TooRare(old_build[kFailed], old_runs);
-  return {FixVerdict::kFixed,
-          "without a fix, the chance of such a difference would be " + ChanceInWords(luck)};
+  return {FixVerdict::kFixed, Format("without a fix, the chance of such a difference would be {}",
+                                     ChanceInWords(luck))};
 }
 
 }  // namespace
@@ -135,9 +139,9 @@ FixVerdict FixComparison::Verdict() const {
   FixVerdict verdict = (runs == 0 ? JudgeFixSoFar : JudgeFix)(old_build.ends, new_build.ends);
   const bool mostly_unable = unable > new_build.Count(TrialEnd::kValid);
   if (verdict.answer != FixVerdict::kCannotTell || !mostly_unable) return verdict;
-  return {FixVerdict::kCannotTell,
-          CountOf(unable, "run") + " of the new build could not have shown the failure. Unlike " +
-              "the failed runs, they lacked " + lack};
+  return {FixVerdict::kCannotTell, Format("{} of the new build could not have shown the failure. "
+                                          "Unlike the failed runs, they lacked {}",
+                                          CountOf(unable, "run"), lack)};
 }
 
 void FixComparison::Discount(const std::vector<RunReach>& failures,

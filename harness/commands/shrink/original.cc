@@ -5,6 +5,7 @@
 
 #include <fstream>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/commands/shrink/by_role.h"
 #include "harness/commands/shrink/edits.h"
@@ -290,8 +291,9 @@ Original ReadOriginal(const fs::path& run, const std::string& anomaly) {
   const RecordedRun stored = ReadRun(run);
   if (!stored.test || stored.test->options.command.size() < 3 || stored.test->options.nodes < 1 ||
       stored.test->options.nodes > 1000) {
-    throw UsageError(run.string() + " is no run of `cleave test`: it has no test.json that says " +
-                     "how to repeat it");
+    throw UsageError(
+        Format("{} is no run of `cleave test`: it has no test.json that says how to repeat it",
+               run.string()));
   }
   const TestOptions& options = stored.test->options;
   for (const std::string& word : options.nemesis) {

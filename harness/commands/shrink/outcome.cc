@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/write_file.h"
 #include "harness/commands/shrink/size.h"
 #include "harness/commands/shrink/storm_candidates.h"
@@ -48,45 +49,46 @@ std::string TimeToFailInWords(const FailureTally& result, double original) {
   const auto words = [](double seconds) {
     return Duration(std::llround(seconds * 10) * kSecond / 10);
   };
-  const std::string own = " It fails after " + words(result.TimeToFail()) + " on average";
+  const std::string own = Format(" It fails after {} on average", words(result.TimeToFail()));
   return result.TimeToFail() < 0.9 * original
-             ? own + ", and the original after " + words(original) + "."
-             : own + ", which is no sooner than the original (" + words(original) + ").";
+             ? Format("{}, and the original after {}.", own, words(original))
+             : Format("{}, which is no sooner than the original ({}).", own, words(original));
 }
 
 std::string ShrinkSummary(const ShrinkOutcome& outcome) {
-  const std::string anomaly = "\"" + outcome.original.result.anomalies[0].name + "\"";
+  const std::string anomaly = Format("\"{}\"", outcome.original.result.anomalies[0].name);
   const std::string cut = outcome.interrupted           ? " Shrinking was interrupted."
                           : outcome.trail.out_of_budget ? " A larger --budget may get further."
                                                         : "";
   if (outcome.trail.unchanged) {
     const std::string size = SizeInWords(outcome.original.as_run);
-    if (outcome.runs == 0) return "The run is already small: " + size + ".";
-    return "Not shrunk: " + anomaly + " came back only in tests that are larger than the run (" +
-           size + ")." + cut;
+    if (outcome.runs == 0) return Format("The run is already small: {}.", size);
+    return Format("Not shrunk: {} came back only in tests that are larger than the run ({}).{}",
+                  anomaly, size, cut);
   }
-  if (outcome.runs == 0) return "There was no time for a whole run." + cut;
+  if (outcome.runs == 0) return Format("There was no time for a whole run.{}", cut);
   if (outcome.trail.steps.empty()) {
-    return anomaly + " did not come back in " + CountOf(outcome.runs, "run") +
-           ". The original verdict stands." + cut;
+    return Format("{} did not come back in {}. The original verdict stands.{}", anomaly,
+                  CountOf(outcome.runs, "run"), cut);
   }
   const ShrinkStep& last = outcome.trail.steps.back();
   const bool fresh = outcome.fresh.runs > 0;
   const FailureTally& tally = fresh ? outcome.fresh : last.tally;
   if (!IsConfirmed(outcome)) {
-    return "Not shrunk: " + anomaly + " came back with " + SizeInWords(last.scenario) + ", but " +
-           (fresh             ? "then in none of " + CountOf(tally.runs, "fresh run")
-            : outcome.hurried ? "only in runs that did not wait long for the replicas"
-                              : "only once") +
-           ". The original verdict stands." + cut;
+    return Format("Not shrunk: {} came back with {}, but {}. The original verdict stands.{}",
+                  anomaly, SizeInWords(last.scenario),
+                  fresh             ? Format("then in none of {}", CountOf(tally.runs, "fresh run"))
+                  : outcome.hurried ? "only in runs that did not wait long for the replicas"
+                                    : "only once",
+                  cut);
   }
   const std::string result = IsSmaller(last.scenario, outcome.original.as_run)
-                                 ? "Shrunk " + anomaly + " to "
-                                 : "Nothing could be removed. " + anomaly + " came back with ";
-  return result + SizeInWords(last.scenario) + ": failed " + std::to_string(tally.failed) + " of " +
-         CountOf(tally.runs, fresh ? "fresh run" : "run") +
-         (fresh ? "." : " of the search, without fresh runs.") +
-         TimeToFailInWords(tally, outcome.trail.original_time_to_fail) + cut;
+                                 ? Format("Shrunk {} to ", anomaly)
+                                 : Format("Nothing could be removed. {} came back with ", anomaly);
+  return Format("{}{}: failed {} of {}{}{}{}", result, SizeInWords(last.scenario), tally.failed,
+                CountOf(tally.runs, fresh ? "fresh run" : "run"),
+                fresh ? "." : " of the search, without fresh runs.",
+                TimeToFailInWords(tally, outcome.trail.original_time_to_fail), cut);
 }
 
 std::string ShownWords(const ShrinkOutcome& outcome, const TestRequest& fixed,
@@ -147,9 +149,9 @@ Json ShrinkJson(const ShrinkOutcome& outcome) {
   if (outcome.fresh.failed > 0) json["after"]["seconds-to-fail"] = outcome.fresh.TimeToFail();
   json["steps"] = StepsInWords(result, outcome.original.shape);
   json["command"] =
-      CleaveAsCalled() + " test " +
-      ShownWords(outcome, outcome.original.request, outcome.directory / "schedule.json") +
-      (result.seed ? " --seed " + std::to_string(*result.seed) : "");
+      Format("{} test {}{}", CleaveAsCalled(),
+             ShownWords(outcome, outcome.original.request, outcome.directory / "schedule.json"),
+             result.seed ? Format(" --seed {}", *result.seed) : "");
   json["row"] = SuiteRowOf(outcome);
   json["report"] = "report.html";
   for (const ShrinkStep& step : steps) {

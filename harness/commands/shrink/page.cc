@@ -1,4 +1,5 @@
 // The page of a shrunk failure: the recipe, and what happened in one run of it.
+#include "harness/base/format.h"
 #include "harness/commands/shrink/outcome.h"
 #include "harness/record/run_directory.h"
 #include "harness/verdict/judge.h"
@@ -18,33 +19,36 @@ std::string ShrinkBanner(const Json& result, const ReportInput& input,
                          ? std::vector{"requests", "faults", "nodes"}
                          : std::vector{"faults", "nodes", "clients", "seconds"};
   for (const char* what : sizes) {
-    figures +=
-        Figure(DumpJson(result["before"][what]) + " → " + DumpJson(result["after"][what]), what);
+    figures += Figure(
+        Format("{} → {}", DumpJson(result["before"][what]), DumpJson(result["after"][what])), what);
   }
   if (result["before"].contains("storm-rounds"))
     figures += Span("quiet", "Each round of the run's storm counts as a fault.");
   const std::string test =
-      input.test ? input.test->target + " · " + input.test->options.workload : "";
-  return "<div class=\"banner invalid\"><p class=\"what\">" + Escape(test) + "</p><h1>" +
-         VerdictBadge("invalid") + " " + Span("headline", Shorten(happened, 400)) + "</h1><p>" +
-         Escape(TextAt(result, "summary")) + "</p><div class=\"figures\">" + figures +
-         "</div></div>";
+      input.test ? Format("{} · {}", input.test->target, input.test->options.workload) : "";
+  return Format(
+      "<div class=\"banner invalid\"><p class=\"what\">{}</p><h1>{} {}</h1><p>{}</p><div "
+      "class=\"figures\">{}</div></div>",
+      Escape(test), VerdictBadge("invalid"), Span("headline", Shorten(happened, 400)),
+      Escape(TextAt(result, "summary")), figures);
 }
 
 std::string ShrinkRecipe(const Json& result) {
   std::string steps;
   for (const Json& step : result["steps"])
-    steps += "<li>" + Escape(step.get<std::string>()) + "</li>";
+    steps += Format("<li>{}</li>", Escape(step.get<std::string>()));
   const auto box = [](const std::string& text) {
-    return "<div class=\"night\"><div class=\"command\"><pre tabindex=\"0\">" + Escape(text) +
-           "</pre></div></div>";
+    return Format(
+        "<div class=\"night\"><div class=\"command\"><pre tabindex=\"0\">{}</pre></div></div>",
+        Escape(text));
   };
-  return (steps.empty() ? "<p>The failure needs no fault.</p>" : "<ol>" + steps + "</ol>") +
-         "<h4>Command</h4>" + box(TextAt(result, "command")) + "<h4>Row for a suite</h4>" +
-         box(DumpJson(result["row"])) +
-         "<p class=\"quiet\">Put <a href=\"schedule.json\">schedule.json</a> next to the suite. "
-         "The other paths are relative to the folder in which <code>cleave shrink</code> ran. "
-         "Once the bug is fixed, remove <code>expect</code>.</p>";
+  return Format(
+      "{}<h4>Command</h4>{}<h4>Row for a suite</h4>{}<p class=\"quiet\">Put <a "
+      "href=\"schedule.json\">schedule.json</a> next to the suite. The other paths are relative to "
+      "the folder in which <code>cleave shrink</code> ran. Once the bug is fixed, remove "
+      "<code>expect</code>.</p>",
+      steps.empty() ? "<p>The failure needs no fault.</p>" : Format("<ol>{}</ol>", steps),
+      box(TextAt(result, "command")), box(DumpJson(result["row"])));
 }
 
 }  // namespace
@@ -66,24 +70,25 @@ std::string ShrinkPage(const Json& result, const std::filesystem::path& director
   frame.body = ShrinkBanner(result, input, WhatHappened(explanation));
   const auto add = [&frame](const std::string& id, const std::string& title,
                             const std::string& html) {
-    frame.navigation += "<a href=\"#" + id + "\">" + title + "</a>";
-    frame.body += "<section id=\"" + id + "\"><h2>" + title + "</h2>" + html + "</section>";
+    frame.navigation += Format("<a href=\"#{}\">{}</a>", id, title);
+    frame.body += Format("<section id=\"{}\"><h2>{}</h2>{}</section>", id, title, html);
   };
   add("schedule", "Schedule", ShrinkRecipe(result));
   add("evidence", "Evidence",
-      "<p>This is one run of the schedule, in which other nodes may have the roles. Its <a "
-      "href=\"run/report.html#timeline\">timeline</a> has the faults and the logs.</p>" +
-          RenderAnomaly(input, shown, "run/report.html"));
+      Format("<p>This is one run of the schedule, in which other nodes may have the roles. Its <a "
+             "href=\"run/report.html#timeline\">timeline</a> has the faults and the logs.</p>{}",
+             RenderAnomaly(input, shown, "run/report.html")));
   std::vector<Row> trail;
   for (const Json& step : ListAt(result, "trail")) {
     trail.push_back({Escape(TextAt(step, "change")), Escape(TextAt(step, "result")),
                      Grouped(CountAt(step, "failed")), Grouped(CountAt(step, "runs"))});
   }
   add("trail", "How it shrank",
-      Table({"Change", "Result", "Failed", "Runs"}, trail,
-            "The changes that were kept, out of " + Grouped(CountAt(result, "runs")) + " runs"));
+      Table(
+          {"Change", "Result", "Failed", "Runs"}, trail,
+          Format("The changes that were kept, out of {} runs", Grouped(CountAt(result, "runs")))));
   frame.footer =
-      "Written by <code>cleave shrink " + Escape(TextAt(result, "original")) + "</code>.";
+      Format("Written by <code>cleave shrink {}</code>.", Escape(TextAt(result, "original")));
   return RenderFrame(frame);
 }
 

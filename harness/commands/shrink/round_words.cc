@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/summary_record.h"
@@ -16,7 +17,7 @@ using RoundSentences = std::vector<std::string>;
 
 void TellAbsence(const LeaderRound& round, RoundSentences* words) {
   if (round.long_absence) words->emplace_back("The node that is cut off misses many writes.");
-  const auto strikes = [](const AimedBlow& aim) { return aim.blow != StormBlow::kNone; };
+  const auto strikes = [](const AimedCrash& aim) { return aim.crash != CrashKind::kNone; };
   if (std::ranges::any_of(round.aimed, strikes))
     words->emplace_back("Meanwhile, crashes or disk errors strike at system calls.");
   if (round.CutsAtCrash()) {
@@ -28,8 +29,9 @@ void TellAbsence(const LeaderRound& round, RoundSentences* words) {
     words->emplace_back("The node that is cut off stays away.");
     return;
   }
-  words->push_back(std::string("The node that is cut off") +
-                   (round.drops_at_return ? " returns without its held messages." : " returns."));
+  words->push_back(Format("The node that is cut off {}", round.drops_at_return
+                                                             ? "returns without its held messages."
+                                                             : "returns."));
 }
 
 /// The end of a round whose order is drawn: see nemesis/leaders/reordered.cc.
@@ -46,48 +48,47 @@ void TellDrawnOrder(const FaultOrder& order, int tail, RoundSentences* words) {
   const bool before = order.moment == FaultOrder::kBeforeCut;
   words->emplace_back("The leader commits some writes.");
   if (tail > 0 && !(before && order.pauses)) {
-    words->push_back(before ? "It gets " + Grouped(tail) + " more."
-                            : "It is cut off, and gets " + CountOf(tail, "write") +
-                                  " that it cannot commit.");
+    words->push_back(before ? Format("It gets {} more.", Grouped(tail))
+                            : Format("It is cut off, and gets {} that it cannot commit.",
+                                     CountOf(tail, "write")));
   } else if (!before) {
     words->emplace_back("It is cut off.");
   }
   if (order.moment == FaultOrder::kInElection) {
-    words->push_back("An election begins, and its links close after " +
-                     CountOf(order.messages, "message") + ".");
+    words->push_back(Format("An election begins, and its links close after {}.",
+                            CountOf(order.messages, "message")));
   }
-  if (!struck.empty() && (order.pauses || order.blow != StormBlow::kNone)) {
-    const std::string fault = order.pauses                     ? "A pause"
-                              : order.blow == StormBlow::kKill ? "A kill"
-                                                               : "A power loss";
-    words->push_back(fault + " strikes " + JoinWithAnd(struck) + ".");
+  if (!struck.empty() && (order.pauses || order.crash != CrashKind::kNone)) {
+    const std::string fault = order.pauses                      ? "A pause"
+                              : order.crash == CrashKind::kKill ? "A kill"
+                                                                : "A power loss";
+    words->push_back(Format("{} strikes {}.", fault, JoinWithAnd(struck)));
   }
   if (before) words->emplace_back("Only then do the links close.");
-  words->push_back("The next majority does without " + name(order.left_out, false) + ".");
+  words->push_back(Format("The next majority does without {}.", name(order.left_out, false)));
 }
 
 void TellLeader(const LeaderRound& round, RoundSentences* words) {
-  words->push_back("The leader commits some writes" +
-                   std::string(round.bare_majority && round.returns
-                                   ? ", the last only on a bare majority"
-                                   : "") +
-                   (round.slow ? ", over slow links." : "."));
+  words->push_back(
+      Format("The leader commits some writes{}{}",
+             round.bare_majority && round.returns ? ", the last only on a bare majority" : "",
+             round.slow ? ", over slow links." : "."));
   if (round.late_answers != LeaderRound::kNever)
     words->emplace_back("It is paused while answers to it are in flight.");
   words->push_back(round.tail == 0 ? "It is cut off."
-                                   : "It is cut off, and gets " + CountOf(round.tail, "write") +
-                                         " that it cannot commit.");
+                                   : Format("It is cut off, and gets {} that it cannot commit.",
+                                            CountOf(round.tail, "write")));
   if (round.one_way) words->emplace_back("One follower hears it, but cannot answer.");
   if (round.blackout) words->emplace_back("The nodes with the last write lose power.");
   if (round.rivals) words->emplace_back("Two candidates reach it, but not each other.");
 }
 
 void TellElection(const LeaderRound& round, RoundSentences* words) {
-  const size_t kills = std::ranges::count(round.restarts, StormBlow::kKill);
-  const size_t losses = std::ranges::count(round.restarts, StormBlow::kPowerLoss) +
-                        std::ranges::count(round.restarts, StormBlow::kTornPowerLoss);
-  if (kills > 0) words->push_back("A kill restarts " + CountOf(kills, "node") + ".");
-  if (losses > 0) words->push_back("A power loss restarts " + CountOf(losses, "node") + ".");
+  const size_t kills = std::ranges::count(round.restarts, CrashKind::kKill);
+  const size_t losses = std::ranges::count(round.restarts, CrashKind::kPowerLoss) +
+                        std::ranges::count(round.restarts, CrashKind::kTornPowerLoss);
+  if (kills > 0) words->push_back(Format("A kill restarts {}.", CountOf(kills, "node")));
+  if (losses > 0) words->push_back(Format("A power loss restarts {}.", CountOf(losses, "node")));
   if (round.silence) words->emplace_back("All links stay closed for two more timeouts.");
   if (round.false_start) words->emplace_back("A candidate is heard, but gets no answer.");
   // After a false start, the old leader is in the next majority, and so must be awake.
@@ -103,10 +104,10 @@ std::string LeaderStormInWords(const Json& value) {
   const LeaderStormPlan plan = ReadLeaderStorm(value);
   std::string text = plan.snapshots ? "storm of snapshots" : "storm of leaders";
   if (!plan.without.empty())
-    text += " without " + JoinWithAnd({plan.without.begin(), plan.without.end()});
+    text += Format(" without {}", JoinWithAnd({plan.without.begin(), plan.without.end()}));
   if (plan.rounds.empty()) return text;
-  return text + ", which changes the leader once for each node, and then repeats " +
-         CountOf(plan.rounds.size(), "round");
+  return Format("{}, which changes the leader once for each node, and then repeats {}", text,
+                CountOf(plan.rounds.size(), "round"));
 }
 
 std::vector<std::string> RoundsInWords(const Json& value, int members) {
@@ -122,7 +123,7 @@ std::vector<std::string> RoundsInWords(const Json& value, int members) {
       TellLeader(round, &words);
       TellElection(round, &words);
     }
-    lines.push_back("in round " + std::to_string(round.number) + ": " + Join(words, " "));
+    lines.push_back(Format("in round {}: {}", round.number, Join(words, " ")));
   }
   return lines;
 }

@@ -2,6 +2,7 @@
 #include "harness/commands/shrink/scenario.h"
 
 #include "harness/base/duration.h"
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/commands/shrink/by_role.h"
 #include "harness/commands/shrink/round_words.h"
@@ -32,7 +33,7 @@ std::string PlainSeconds(int64_t time) {
 }
 
 std::string TimeWord(int64_t time) {
-  return time % kSecond == 0 ? std::to_string(time / kSecond) + "s" : FormatDuration(time);
+  return time % kSecond == 0 ? Format("{}s", time / kSecond) : FormatDuration(time);
 }
 
 Schedule ScheduleToRun(const Scenario& scenario) {
@@ -61,57 +62,58 @@ int64_t TimeToWaitForCalls(const Schedule& schedule) {
 
 std::string CallInWords(const CallAim& aim) {
   const std::string words = aim.call + (aim.call.empty() || aim.file.empty() ? "" : " ") + aim.file;
-  return aim.count == 1 ? words : words + " x" + std::to_string(aim.count);
+  return aim.count == 1 ? words : Format("{} x{}", words, aim.count);
 }
 
 std::string EventInWords(const Cue& cue) {
   const std::string node = cue.node.empty() ? "a node" : cue.node;
-  if (!cue.call.empty()) return "`" + CallInWords(cue.call) + "` on " + node;
+  if (!cue.call.empty()) return Format("`{}` on {}", CallInWords(cue.call), node);
   if (cue.leader == Cue::kNew) return "another node leads";
   if (cue.leader == Cue::kReplaced) return "another node leads and takes writes";
   if (cue.leader == Cue::kSteady) return "all nodes follow one leader";
-  if (!cue.action.empty()) return cue.action + " begins";
-  if (cue.needs_snapshot) return node + " needs a snapshot";
-  if (cue.ok > 0) return CountOf(cue.ok, "ok " + (cue.f.empty() ? "operation" : cue.f));
-  return node + " logs \"" + cue.log + "\"";
+  if (!cue.action.empty()) return Format("{} begins", cue.action);
+  if (cue.needs_snapshot) return Format("{} needs a snapshot", node);
+  if (cue.ok > 0) return CountOf(cue.ok, Format("ok {}", cue.f.empty() ? "operation" : cue.f));
+  return Format("{} logs \"{}\"", node, cue.log);
 }
 
 std::string WhenInWords(const ScheduledFault& fault) {
-  if (fault.served) return "at " + PlainSeconds(fault.at) + ", or once the store serves";
-  if (!fault.after) return "at " + PlainSeconds(fault.at);
+  if (fault.served) return Format("at {}, or once the store serves", PlainSeconds(fault.at));
+  if (!fault.after) return Format("at {}", PlainSeconds(fault.at));
   const Cue& cue = *fault.after;
-  if (!cue.HasEvent()) return PlainSeconds(cue.delay) + " later";
+  if (!cue.HasEvent()) return Format("{} later", PlainSeconds(cue.delay));
   const std::string event = EventInWords(cue);
-  return (cue.delay > 0 ? PlainSeconds(cue.delay) + " after " : "after ") + event +
-         (cue.limit > 0 ? " (or " + PlainSeconds(cue.limit) + " without that)" : "");
+  return (cue.delay > 0 ? Format("{} after ", PlainSeconds(cue.delay)) : "after ") + event +
+         (cue.limit > 0 ? Format(" (or {} without that)", PlainSeconds(cue.limit)) : "");
 }
 
 std::string StallsInWords(const Json& value) {
   const JsonReader in(value);
   const std::vector<std::string> lines = in.Texts("lines"), nodes = in.Texts("nodes");
-  return "stall the threads" + (nodes.empty() ? "" : " of " + Join(nodes)) + " that log" +
-         (lines.empty() ? "" : " `" + Join(lines, "`, `") + "`");
+  return Format("stall the threads{} that log{}",
+                nodes.empty() ? "" : Format(" of {}", Join(nodes)),
+                lines.empty() ? "" : Format(" `{}`", Join(lines, "`, `")));
 }
 
 std::string WhatInWords(const ScheduledFault& fault) {
   const std::string name = fault.f.substr(fault.f.find('-') + 1);
   if (fault.f == FaultOperation{false, kStallPoint, kLogShape}.name()) return "end the stalls";
-  if (!OperationOf(fault).starts) return "end " + name;
+  if (!OperationOf(fault).starts) return Format("end {}", name);
   if (StallsAtLogs(fault.value)) return StallsInWords(fault.value);
   if (StartsLeaderStorm(fault)) return LeaderStormInWords(fault.value);
   std::string text = DescribeFault(name, fault.value);
   if (text == name && fault.value.contains("shape")) text += " " + TextAt(fault.value, "shape");
   const CallAim aim = ReadCallAim(JsonReader(fault.value.contains("how") ? fault.value : Json()));
-  if (!aim.empty()) text += " at `" + CallInWords(aim) + "`";
-  if (!aim.following.empty()) text += ", following `" + aim.following + "`";
+  if (!aim.empty()) text += Format(" at `{}`", CallInWords(aim));
+  if (!aim.following.empty()) text += Format(", following `{}`", aim.following);
   std::vector<std::string> details;
   for (const auto& [key, value] : fault.value.items()) {
     if (!aim.empty() && (key == "call" || key == "file" || key == "following")) continue;
     if (key == "nodes" || key == "groups" || key == "shape" || key == "seed") continue;
     const std::string word = value.is_string() ? value.get<std::string>() : DumpJson(value);
-    details.push_back(key == kAsLeader ? word + " leads" : Join({key, word}, " "));
+    details.push_back(key == kAsLeader ? Format("{} leads", word) : Format("{} {}", key, word));
   }
-  return details.empty() ? text : text + " (" + Join(details) + ")";
+  return details.empty() ? text : Format("{} ({})", text, Join(details));
 }
 
 /// 0 if its groups differ in size, so that each plays other rounds.
@@ -188,15 +190,15 @@ std::string SizeInWords(const Scenario& scenario) {
   text += ", " + CountOf(scenario.schedule.nodes, "node");
   if (!scenario.own_load) text += ", " + CountOf(scenario.clients, "client");
   if (scenario.one_key) text += ", 1 key at a time";
-  if (scenario.ops > 0) return text + ", " + CountOf(scenario.ops, "operation");
-  return scenario.ends_itself ? text : text + ", " + PlainSeconds(scenario.time);
+  if (scenario.ops > 0) return Format("{}, {}", text, CountOf(scenario.ops, "operation"));
+  return scenario.ends_itself ? text : Format("{}, {}", text, PlainSeconds(scenario.time));
 }
 
 std::vector<std::string> StepsInWords(const Scenario& scenario, const StoreShape& shape) {
   const Schedule schedule = ScheduleToRun(scenario);
   std::vector<std::string> steps, names;
-  for (const auto& [name, role] : schedule.names) names.push_back(Join({name, role}, " is a "));
-  if (!names.empty()) steps.push_back("at first: " + Join(names));
+  for (const auto& [name, role] : schedule.names) names.push_back(Format("{} is a {}", name, role));
+  if (!names.empty()) steps.push_back(Format("at first: {}", Join(names)));
   for (const ScheduledFault& fault : schedule.faults) {
     std::vector<std::string> lines = {WhatInWords(fault)};
     if (StartsStrikes(fault)) lines = StrikesInWords(fault.value, schedule.nodes);

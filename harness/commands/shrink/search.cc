@@ -28,7 +28,7 @@ constexpr ShrinkPass kShrinkPasses[] = {
 };
 
 Scenarios Joined(Scenarios first, const Scenarios& second) {
-  first.insert(first.end(), second.begin(), second.end());
+  first.append_range(second);
   return first;
 }
 

@@ -1,6 +1,7 @@
 // See storm_candidates.h.
 #include "harness/commands/shrink/storm_candidates.h"
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/json_reader.h"
 #include "harness/commands/shrink/edits.h"
@@ -208,7 +209,7 @@ Scenarios WithoutStorms(const Original& original, const Scenario& scenario) {
   if (!HasPlayedStorm(original, scenario)) return list;
   for (const std::string plain : {"partition", "kill"}) {
     Scenario& other = list.emplace_back(scenario);
-    other.change = "a " + plain + " in place of the storm";
+    other.change = Format("a {} in place of the storm", plain);
     for (ScheduledFault& fault : other.schedule.faults) {
       if (InfoOf(fault).name != kStorm) continue;
       const bool starts = StartsStorm(fault);
@@ -225,13 +226,13 @@ Scenarios FewerRounds(const Original&, const Scenario& scenario) {
     if (!StartsLeaderStorm(scenario.schedule.faults[i])) continue;
     const LeaderStormPlan plan = ReadLeaderStorm(scenario.schedule.faults[i].value);
     const auto changed = [&](const std::string& change) -> Json& {
-      list.emplace_back(scenario).change = "the storm without " + change;
+      list.emplace_back(scenario).change = Format("the storm without {}", change);
       return list.back().schedule.faults[i].value;
     };
     for (size_t place = 0; place < plan.rounds.size() && plan.rounds.size() > 1; ++place) {
       std::vector<int64_t> kept = plan.rounds;
       kept.erase(kept.begin() + static_cast<ptrdiff_t>(place));
-      KeepOnlyRounds(kept, &changed("round " + std::to_string(plan.rounds[place])));
+      KeepOnlyRounds(kept, &changed(Format("round {}", plan.rounds[place])));
     }
     // These say the most about the cause.
     for (const std::string ingredient : {"kill", "power-loss", "absence", "tail"}) {

@@ -1,20 +1,20 @@
 // One strike rarely meets the right request, so a few that repeat fail sooner than the whole storm.
 #include "harness/commands/shrink/strike_candidates.h"
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
-#include "harness/base/words.h"
 #include "harness/commands/shrink/edits.h"
 #include "harness/commands/shrink/storm_candidates.h"
 #include "nemesis/drawing_fault.h"
-#include "nemesis/strikes/request_strike.h"
+#include "nemesis/strikes/request_fault.h"
 
 namespace cleave {
 namespace {
 
-using StrikeList = std::vector<RequestStrike>;
+using StrikeList = std::vector<RequestFault>;
 
 StrikeList StrikesOf(const ScheduledFault& start, const Scenario& scenario) {
-  return ReadRequestStrikes(At(start.value, kDrawnCourse), scenario.schedule.nodes);
+  return ReadRequestFaults(At(start.value, kDrawnCourse), scenario.schedule.nodes);
 }
 
 /// The storm alone, for a few turns of these strikes.
@@ -27,10 +27,10 @@ Scenario RepeatingStrikes(const Original& original, const StrikeList& strikes) {
   start.value[kDrawnCourse] = ToJson(strikes);
   faults = {start};
   int64_t turn = 0;
-  for (const RequestStrike& strike : strikes) turn += strike.ms * kMillisecond + kRest;
+  for (const RequestFault& strike : strikes) turn += strike.ms * kMillisecond + kRest;
   const int64_t seconds = std::max(kShortest, kTurns * turn) / kSecond;
   scenario.time = std::min(scenario.time, seconds * kSecond);
-  scenario.change = "only " + CountOf(strikes.size(), "strike");
+  scenario.change = Format("only {}", CountOf(strikes.size(), "strike"));
   return scenario;
 }
 
@@ -99,12 +99,13 @@ Scenarios FewerStrikes(const Original&, const Scenario& scenario) {
 }
 
 std::vector<std::string> StrikesInWords(const Json& value, int nodes) {
-  const StrikeList strikes = ReadRequestStrikes(At(value, kDrawnCourse), nodes);
+  const StrikeList strikes = ReadRequestFaults(At(value, kDrawnCourse), nodes);
   if (strikes.empty()) return {"storm of strikes"};
-  std::vector<std::string> lines = {"storm that repeats " + CountOf(strikes.size(), "strike")};
-  for (const RequestStrike& strike : strikes) {
-    lines.push_back("in round " + std::to_string(strike.number) + ": " + strike.When() + ", " +
-                    strike.What() + (strike.overlaps ? ". The next round came meanwhile." : "."));
+  std::vector<std::string> lines = {
+      Format("storm that repeats {}", CountOf(strikes.size(), "strike"))};
+  for (const RequestFault& strike : strikes) {
+    lines.push_back(Format("in round {}: {}, {}{}", strike.number, strike.When(), strike.What(),
+                           strike.overlaps ? ". The next round came meanwhile." : "."));
   }
   return lines;
 }

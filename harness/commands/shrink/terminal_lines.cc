@@ -1,10 +1,11 @@
 // See terminal_lines.h.
 #include "harness/commands/shrink/terminal_lines.h"
 
-#include <sstream>
 #include <vector>
 
+#include "harness/base/format.h"
 #include "harness/base/screen_size.h"
+#include "harness/base/split.h"
 #include "harness/base/text.h"
 #include "reports/screen/wrapped.h"
 
@@ -39,15 +40,14 @@ std::string ContinuedCommand(const std::string& command, size_t width) {
       line = "    " + word;
     }
   }
-  return text + line + "\n";
+  return Format("{}{}\n", text, line);
 }
 
 }  // namespace
 
 std::string LinesOfWidth(const std::string& text, size_t width) {
   std::string fitted;
-  std::istringstream lines(text);
-  for (std::string line; std::getline(lines, line);) {
+  for (const std::string& line : SplitLines(text)) {
     fitted += line.starts_with(kCommandLabel)
                   ? ContinuedCommand(line.substr(sizeof kCommandLabel - 1), width)
                   : Wrapped(line + "\n", 2, width);

@@ -2,6 +2,7 @@
 #include "harness/commands/shrink/test_words.h"
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/project/build/checkout.h"
 #include "harness/record/logins/secrets.h"
@@ -13,9 +14,10 @@ TestRequest FixedRequest(const TestRequest& recorded, const TestRequest& changes
                          bool with_time_limit) {
   for (const auto& [option, text] : changes.given()) {
     if (!option->Is(TestOption::kEachRun)) continue;
-    throw UsageError("--" + option->name +
-                     " is no option to give after --, because it is set for " +
-                     "each run. To change it, edit the command in the run's report");
+    throw UsageError(
+        Format("--{} is no option to give after --, because it is set for each run. To change it, "
+               "edit the command in the run's report",
+               option->name));
   }
   TestRequest fixed = recorded.With(changes).Edited([with_time_limit](const GivenOption& given) {
     return !given.option->Is(TestOption::kEachRun) ||
@@ -24,8 +26,9 @@ TestRequest FixedRequest(const TestRequest& recorded, const TestRequest& changes
   for (const auto& [option, text] : fixed.given()) {
     if (!text.contains(kRedacted)) continue;
     const bool one_word = text.find_first_of(" \t\n;&|") == std::string::npos;
-    throw UsageError("the run did not store its secret. Give it again at the end: -- --" +
-                     option->name + " " + (one_word ? text : CommandLine({text})));
+    throw UsageError(
+        Format("the run did not store its secret. Give it again at the end: -- --{} {}",
+               option->name, one_word ? text : CommandLine({text})));
   }
   return fixed;
 }

@@ -1,6 +1,7 @@
 // See tolerance.h.
 #include "harness/commands/shrink/tolerance.h"
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "nemesis/choice.h"
 #include "reports/html.h"
@@ -24,7 +25,7 @@ std::set<std::string> NodesTakenAway(const Schedule& schedule, size_t start) {
   if (!nodes.empty()) return nodes;
   const std::string shape = TextAt(value, "shape", strikes == Strikes::kNodes ? "one" : "");
   for (int i = NodesTaken(shape, schedule.nodes); i > 0; --i) {
-    nodes.insert(std::to_string(start) + "/" + std::to_string(i));
+    nodes.insert(Format("{}/{}", start, i));
   }
   return nodes;
 }
@@ -44,7 +45,7 @@ std::map<std::string, int> HarmOf(const Schedule& schedule, const StoreShape& sh
     harm[fault] = std::max(harm[fault], LevelOfHarm(count, schedule.nodes));
     for (const ReplicaGroup& group : shape.groups) {
       if (group.Among(taken) <= LargestMinority(group.size())) continue;
-      int& worst = harm[fault + " in a group"];
+      int& worst = harm[Format("{} in a group", fault)];
       worst = std::max(worst, LevelOfHarm(group.Among(taken), group.size()));
     }
   };

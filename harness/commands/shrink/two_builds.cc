@@ -2,6 +2,7 @@
 #include "harness/commands/shrink/two_builds.h"
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/read_file.h"
 #include "harness/base/suggest.h"
@@ -65,26 +66,28 @@ void RestoreOldBuild(const Json& build, const Build& today, TwoBuilds* builds) {
     const std::string& path = file.key();
     const std::string now = today.HashOf(path);
     if (now.empty() && own.contains(path)) {
-      builds->notes.push_back("the old build lacks " + path + ", which has been removed");
+      builds->notes.push_back(Format("the old build lacks {}, which has been removed", path));
     }
     // Both builds get today's client, so that a weaker one cannot pass for a fix.
     const bool of_test = std::ranges::contains(ListAt(build, "unserved"), Json(path));
     if (now.empty() || file.value() == now || of_test) continue;
-    const std::string change = path + " has changed since the run";
+    const std::string change = Format("{} has changed since the run", path);
     const fs::path copy = KeptFile(TextAt(files, path));
     if (IsFileOfSystem(path) || fs::path(path).filename() == "cleave-node") {
       builds->notes.push_back(change);
     } else if (!copy.empty()) {
       builds->old_files[path] = copy;
     } else if (!At(build, "files").contains(path)) {
-      builds->notes.push_back(change + ", and has no copy, so the old build gets today's");
+      builds->notes.push_back(Format("{}, and has no copy, so the old build gets today's", change));
     } else {
-      throw UsageError("the old build was overwritten: " + change + ", and this machine has no " +
-                       "copy. Restore it, and put the new build into another folder");
+      throw UsageError(
+          Format("the old build was overwritten: {}, and this machine has no copy. Restore it, and "
+                 "put the new build into another folder",
+                 change));
     }
   }
   if (const std::string gap = TextAt(build, kOwnFilesGapKey); !gap.empty()) {
-    builds->notes.push_back("the copy of the old build may lack modules, because " + gap);
+    builds->notes.push_back(Format("the copy of the old build may lack modules, because {}", gap));
   }
 }
 
@@ -122,13 +125,12 @@ TwoBuilds RequireTwoBuilds(const fs::path& run, const ProjectMove& move, const P
   if (builds.may_be_same && old_bin == new_bin &&
       FlagOfPlan(before, "release") == FlagOfPlan(after, "release")) {
     throw UsageError(
-        "--compare needs a new build, but nothing has changed that a server of the run "
-        "ran. Build the store again, or name the new build at the end: -- --bin DIR" +
-        std::string(
-            after.options.run.empty()
-                ? ""
-                : ". A run keeps no copy of your commands' files, so name their new version "
-                  "with -- --run LINE or -- --folder DIR"));
+        Format("--compare needs a new build, but nothing has changed that a server of the run ran. "
+               "Build the store again, or name the new build at the end: -- --bin DIR{}",
+               after.options.run.empty()
+                   ? ""
+                   : ". A run keeps no copy of your commands' files, so name their new version "
+                     "with -- --run LINE or -- --folder DIR"));
   }
   return builds;
 }

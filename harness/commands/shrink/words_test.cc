@@ -34,7 +34,7 @@ TEST(ShrinkWords, EachRemainingRoundOfAStormSaysWhatItDoes) {
     EXPECT_EQ(says("gets " + std::to_string(round.tail) + " write"), round.tail > 0);
     EXPECT_EQ(says("stays away"), !round.returns);
     EXPECT_EQ(says("lose power"), round.blackout);
-    EXPECT_EQ(says("A kill"), std::ranges::contains(round.restarts, StormBlow::kKill));
+    EXPECT_EQ(says("A kill"), std::ranges::contains(round.restarts, CrashKind::kKill));
     EXPECT_EQ(says("wakes up"), round.late_answers != LeaderRound::kNever);
   }
 }

@@ -11,6 +11,7 @@
 #include <thread>
 
 #include "harness/base/child_process.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/random.h"
 #include "harness/base/suggest.h"
@@ -94,7 +95,7 @@ ChildEnd RunProgram(std::vector<std::string> words, double timeout, const NightD
   end.how = child.End();
   end.crashed = child.exit_code() < 0 || child.exit_code() == kCrashedChild;
   end.seconds = running.seconds();
-  end.output = ReadFileEnd("/proc/self/fd/" + std::to_string(output.get()), uint64_t{1} << 20);
+  end.output = ReadFileEnd(Format("/proc/self/fd/{}", output.get()), uint64_t{1} << 20);
   return end;
 }
 
@@ -168,12 +169,13 @@ void ExplainEnd(const ChildEnd& end, double timeout, RunAttempt* attempt) {
   if (attempt->judgement.judged && attempt->error != kInterruptedRun) return;
   if (end.timed_out) {
     attempt->error = "timeout";
-    attempt->reason = "The run was stopped after " + Duration(static_cast<int64_t>(timeout * 1e9)) +
-                      ". If it needs longer, give its row a \"timeout\".";
+    attempt->reason =
+        Format("The run was stopped after {}. If it needs longer, give its row a \"timeout\".",
+               Duration(static_cast<int64_t>(timeout * 1e9)));
     return;
   }
   attempt->error = end.crashed ? "crash" : "environment";
-  attempt->reason = "The run did not come to its end: " + end.how + ".\n" + end.output;
+  attempt->reason = Format("The run did not come to its end: {}.\n{}", end.how, end.output);
 }
 
 /// Makes texts fit for the night's files: without secrets, and with paths that still exist.
@@ -247,7 +249,7 @@ RunOrder RunOrder::FromText(const std::string& text) try {
   json.at("parent").get_to(order.parent);
   return order;
 } catch (const Json::exception&) {
-  throw UsageError(std::string(kOrderOption) + " is only for the runs that Cleave starts itself");
+  throw UsageError(Format("{} is only for the runs that Cleave starts itself", kOrderOption));
 }
 
 // The link `latest` is no help on a file system without links.
@@ -275,10 +277,10 @@ std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& ni
     // It may have been a violation, so its files must stay.
     attempt.directory = run.directory;
     attempt.error = "unreadable";
-    attempt.reason =
-        "The run was judged, but its results.json cannot be read. To judge it again: "
-        "cleave check " +
-        run.directory;
+    attempt.reason = Format(
+        "The run was judged, but its results.json cannot be read. To judge it again: cleave check "
+        "{}",
+        run.directory);
     return attempt;
   }
   if (!IsFinished(attempt)) {
@@ -289,7 +291,7 @@ std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& ni
     if ((end.disk_full || (stop && !end.timed_out)) && !IsFinished(attempt, end.disk_full)) {
       RemoveRuns(directory);
       if (!end.disk_full) return std::nullopt;
-      throw std::runtime_error("the disk of " + night.path().string() + " is full");
+      throw std::runtime_error(Format("the disk of {} is full", night.path().string()));
     }
   }
   // A run writes this file last. The end of a search may have interrupted it after its verdict.
@@ -323,7 +325,7 @@ std::optional<RunAttempt> RunChild(const ChildRun& run, const NightDirectory& ni
 std::string NoteOnRecovery(const std::string& directory, const NightDirectory& night) {
   const PhaseRecord now = PhaseOfChild(directory, night);
   if (now.phase != "recovery" || now.late_nodes.empty()) return "";
-  return " (waits for " + Join(now.late_nodes) + ": see --recovery-time)";
+  return Format(" (waits for {}: see --recovery-time)", Join(now.late_nodes));
 }
 
 bool StartsStore(const std::string& directory, const NightDirectory& night) {
@@ -374,7 +376,8 @@ Json ShrinkChild(const ChildRun& run, double budget, int jobs, const NightDirect
   Json brief = {{"seconds", age.seconds()}};
   if (!run.anomaly.empty()) brief["anomaly"] = run.anomaly;
   if (run.number > 0) brief["number"] = run.number;
-  if (!result.is_object()) brief["summary"] = Shorten(run.redact("It failed: " + end.output), 600);
+  if (!result.is_object())
+    brief["summary"] = Shorten(run.redact(Format("It failed: {}", end.output)), 600);
   for (const char* key :
        {"status", "summary", "fresh", "steps", "command", "to-skip", "statements"}) {
     if (result.contains(key)) brief[key] = result.at(key);

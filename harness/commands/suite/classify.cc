@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/commands/suite/results/findings.h"
 #include "harness/commands/suite/results/refused_workload.h"
@@ -26,7 +27,7 @@ bool IsAmong(const SeenAnomaly& seen, const Patterns& patterns) {
 std::string TicketByNames(const SeenAnomaly& seen, const Expectation& expectation,
                           const NightRun& run) {
   const Patterns ids = AcceptingIds(run, seen);
-  std::string facts = Join(run.explored.words, " ") + "\n" + seen.log_line;
+  std::string facts = Format("{}\n{}", Join(run.explored.words, " "), seen.log_line);
   // A node that does not recover has no message of its own. A crash never borrows another's.
   for (const SeenAnomaly& other : run.first.anomalies) {
     if (seen.name != kCrashAnomaly && (other.name != seen.name || seen.log_line.empty()))
@@ -135,8 +136,8 @@ std::optional<Shortfall> ShortfallOf(const Expectation& expectation, const RunAt
     return {{kUndecided, kCutShortCause, "The run ended early, so it may hide other failures."}};
   if (!attempt.other_verdict) return std::nullopt;
   return {{kUndecided, VerdictName(*attempt.other_verdict),
-           "The suite allows its " + attempt.anomalies[0].kind +
-               ", but the run would not have passed without that: " + attempt.other_reason}};
+           Format("The suite allows its {}, but the run would not have passed without that: {}",
+                  attempt.anomalies[0].kind, attempt.other_reason)}};
 }
 
 /// Whether it is the expected anomaly, or can follow from one that the attempt shows.
@@ -187,19 +188,20 @@ void ClassifyAttempt(const Expectation& expectation, const RunAttempt& attempt, 
   const std::string expected =
       expectation.expect[0] == "*" ? "anomaly" : Join(expectation.expect, " or ");
   if (affected) {
-    return set(RunStatus::kMissed, {"no " + expected},
-               std::string("The run was ") + attempt.judgement.Word() + ": the expected " +
-                   expected + " did not appear.");
+    return set(RunStatus::kMissed, {Format("no {}", expected)},
+               Format("The run was {}: the expected {} did not appear.", attempt.judgement.Word(),
+                      expected));
   }
   set(RunStatus::kOtherVersion, {expected},
-      "This is " + attempt.store_version + ". " + VersionsInWords(expectation.versions));
+      Format("This is {}. {}", attempt.store_version, VersionsInWords(expectation.versions)));
 }
 
 }  // namespace
 
 void ClassifyRun(const Expectation& expectation, NightRun* run) {
   if (expectation.bugs) {
-    RecogniseBugs(*expectation.bugs, expectation.arguments + " " + Join(run->explored.words, " "),
+    RecogniseBugs(*expectation.bugs,
+                  Format("{} {}", expectation.arguments, Join(run->explored.words, " ")),
                   run->first.store_version, &run->first.anomalies);
   }
   for (SeenAnomaly& seen : run->first.anomalies) seen.ticket = TicketOf(seen, expectation, *run);
@@ -217,7 +219,8 @@ void ClassifyRun(const Expectation& expectation, NightRun* run) {
   const bool vacuous =
       again.status == RunStatus::kUndecided && again.causes[0] == VerdictName(Verdict::kVacuous);
   if (again.status > RunStatus::kKnown && !vacuous) {
-    run->sentence += " Repeated alone, the run did not pass either (" + Join(again.causes) + ").";
+    run->sentence +=
+        Format(" Repeated alone, the run did not pass either ({}).", Join(again.causes));
     return;
   }
   // It is no pass, because a real failure does not repeat every time either.

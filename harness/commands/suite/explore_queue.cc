@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/base/duration.h"
+#include "harness/base/format.h"
 #include "harness/commands/suite/classify.h"
 #include "harness/commands/suite/results/findings.h"
 #include "reports/html.h"
@@ -35,12 +36,12 @@ std::vector<NightRun> ExploredRunsOf(const Night* night, const NightTest& test) 
 bool NeedsShrinking(const SearchFinding& finding, const NightRun& failed) {
   const std::vector<std::string>& words = failed.explored.words;
   const auto option = std::ranges::find(words, "--skip-requests");
-  const std::string skipped = words.end() - option < 2 ? "" : "," + option[1] + ",";
+  const std::string skipped = words.end() - option < 2 ? "" : Format(",{},", option[1]);
   size_t attempts = 0;
   for (const NightRun* run : finding.runs) {
     const Json& used = ListAt(run->explored.shrunk, "to-skip");
     const bool other = std::any_of(used.begin(), used.end(), [&skipped](const Json& name) {
-      return name.is_string() && skipped.contains("," + name.get<std::string>() + ",");
+      return name.is_string() && skipped.contains(Format(",{},", name.get<std::string>()));
     });
     if (finding.ShrunkIn(*run) && !other)
       attempts += run->explored.shrunk.contains("command") ? kShrinkAttempts : 1;

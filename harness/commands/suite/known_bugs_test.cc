@@ -224,9 +224,9 @@ TEST_F(FindingIds, EachTextAcceptsItsFindingAndNoOther) {
       const NightDigest before = DigestNight(night_);
       Left(accepted);
       for (const RunGroup& group : before.groups) {
-        const auto is_red = [](const Sighting& one) { return one.anomaly->ticket.empty(); };
+        const auto is_red = [](const Occurrence& one) { return one.anomaly->ticket.empty(); };
         const bool own = group.KnownIds(group.tests[0]) == accepted;
-        ASSERT_EQ(std::ranges::any_of(group.finding.sightings, is_red), !own) << trial;
+        ASSERT_EQ(std::ranges::any_of(group.finding.occurrences, is_red), !own) << trial;
       }
     }
   }

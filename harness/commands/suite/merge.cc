@@ -3,6 +3,7 @@
 
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/commands/suite/night_builds.h"
 #include "harness/commands/suite/results/changes.h"
@@ -21,7 +22,7 @@ struct Shard {
 };
 
 std::string ShardName(uint32_t shard, uint32_t shards) {
-  return "Shard " + std::to_string(shard) + "/" + std::to_string(shards);
+  return Format("Shard {}/{}", shard, shards);
 }
 
 /// By their numbers. The first that can be read says which night is meant.
@@ -32,19 +33,20 @@ std::map<uint32_t, Shard> ReadShards(const std::vector<fs::path>& directories,
     try {
       Night night = ReadNight(directory);
       if (night.merged)
-        throw UsageError(directory.string() + " is a merged suite run, not a shard");
+        throw UsageError(Format("{} is a merged suite run, not a shard", directory.string()));
       const std::string difference =
           shards.empty() ? "" : PlanDifference(night, shards.begin()->second.night);
       if (!difference.empty())
-        throw UsageError(directory.string() + " belongs to another suite run: " + difference);
+        throw UsageError(
+            Format("{} belongs to another suite run: {}", directory.string(), difference));
       const uint32_t number = night.shard;
       if (shards.contains(number)) {
-        throw UsageError(ShardName(number, night.shards) + " is there twice: " +
-                         shards[number].directory.string() + " and " + directory.string());
+        throw UsageError(Format("{} is there twice: {} and {}", ShardName(number, night.shards),
+                                shards[number].directory.string(), directory.string()));
       }
       shards[number] = {directory, std::move(night)};
     } catch (const UsageError& error) {
-      problems->push_back(std::string(error.what()) + ".");
+      problems->push_back(Format("{}.", error.what()));
     }
   }
   if (shards.empty()) throw UsageError(Join(*problems, "\n"));
@@ -58,9 +60,8 @@ void CompareBuildsOfShards(const std::map<uint32_t, Shard>& shards,
     SeenBuilds own = BuildsOfNight(shard.directory, shard.night);
     const std::string thing = BuildDifference(own, earlier);
     if (!thing.empty()) {
-      problems->push_back(ShardName(number, shard.night.shards) +
-                          " tested another build than the shards before it: " + thing +
-                          " differs.");
+      problems->push_back(Format("{} tested another build than the shards before it: {} differs.",
+                                 ShardName(number, shard.night.shards), thing));
     }
     earlier.merge(own);
   }
@@ -70,7 +71,7 @@ void CompareBuildsOfShards(const std::map<uint32_t, Shard>& shards,
 void LinkOrCopy(const fs::path& from, const fs::path& to) {
   // An earlier merge may have copied a link to this place, and it may lead anywhere.
   if (fs::weakly_canonical(to) != to)
-    throw std::runtime_error(to.string() + " is behind a symbolic link");
+    throw std::runtime_error(Format("{} is behind a symbolic link", to.string()));
   fs::create_directories(to);
   for (const auto& entry : fs::directory_iterator(from)) {
     const fs::path copy = to / entry.path().filename();
@@ -93,10 +94,11 @@ void AddShard(const Shard& shard, const fs::path& output, Night* whole) {
   const std::string name = ShardName(night.shard, night.shards);
   const size_t not_run = DigestNight(night).not_run;
   if (not_run > 0 && !night.out_of_budget) {
-    whole->problems.push_back(name + " has not finished " + CountOf(not_run, "run") +
-                              ". Resume it, and merge again.");
+    whole->problems.push_back(Format("{} has not finished {}. Resume it, and merge again.", name,
+                                     CountOf(not_run, "run")));
   }
-  if (!night.problems.empty()) whole->problems.push_back(name + ": " + Join(night.problems, " "));
+  if (!night.problems.empty())
+    whole->problems.push_back(Format("{}: {}", name, Join(night.problems, " ")));
   whole->out_of_budget |= night.out_of_budget;
   if (whole->cleave_optimised != night.cleave_optimised) whole->cleave_optimised.clear();
   for (const auto& [hash, commit] : night.commits) {
@@ -123,7 +125,7 @@ void AddShard(const Shard& shard, const fs::path& output, Night* whole) {
     }
   }
   if (!lacking.empty())
-    whole->problems.push_back(name + ": not all files could be copied: " + lacking);
+    whole->problems.push_back(Format("{}: not all files could be copied: {}", name, lacking));
 }
 
 }  // namespace
@@ -135,7 +137,7 @@ Night MergeShards(const std::vector<fs::path>& shards, const fs::path& output,
   Night whole = found.begin()->second.night;
   for (uint32_t number = 1; number <= whole.shards; ++number) {
     if (!found.contains(number))
-      problems.push_back(ShardName(number, whole.shards) + " is missing.");
+      problems.push_back(Format("{} is missing.", ShardName(number, whole.shards)));
   }
   CompareBuildsOfShards(found, &problems);
   whole.shard = whole.shards = 1;
@@ -148,8 +150,8 @@ Night MergeShards(const std::vector<fs::path>& shards, const fs::path& output,
     directory.Save(whole);  // claims the directory, so that a merge that is killed can be repeated
   } else if (const Night old = ReadNight(output);
              !old.merged || !PlanDifference(old, whole).empty()) {
-    throw UsageError(output.string() +
-                     " holds another suite run or a shard: choose another --output");
+    throw UsageError(
+        Format("{} holds another suite run or a shard: choose another --output", output.string()));
   }
   for (const auto& shard : found) AddShard(shard.second, directory.path(), &whole);
   whole.out_of_budget &= whole.problems.empty();

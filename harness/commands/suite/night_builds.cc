@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/system_files.h"
 #include "harness/commands/suite/run_files.h"
@@ -18,9 +19,10 @@ SeenBuilds BuildsOfNight(const std::filesystem::path& directory, const Night& ni
   SeenBuilds seen;
   for (const NightRun& run : night.runs) {
     // A search chooses among releases by itself.
-    const std::string test = run.explored.words.empty() ? " in the test '" + run.test + "'" : "";
+    const std::string test =
+        run.explored.words.empty() ? Format(" in the test '{}'", run.test) : "";
     if (!test.empty() && !run.first.store_version.empty()) {
-      seen["the version" + test].insert(run.first.store_version);
+      seen[Format("the version{}", test)].insert(run.first.store_version);
     }
     const Json target = TargetOfRun(directory / run.first.directory);
     const Json& files = At(At(target, "build"), "files");

@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "harness/base/file_error.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
 #include "harness/commands/suite/pages/night_pages.h"
@@ -70,7 +71,7 @@ void ReadRunLines(const fs::path& file, Night* night, std::string* where) {
   std::ifstream in(file, std::ios::binary);
   size_t number = 0;
   for (std::string line; std::getline(in, line) && !in.eof();) {
-    *where = file.string() + ", line " + std::to_string(++number);
+    *where = Format("{}, line {}", file.string(), ++number);
     NightRun run = NightRunFromJson(ParseJson(line));
     const auto explores = exploring.find(run.test);
     if (explores != exploring.end()) places.try_emplace({*explores, run.seed}, kNotYet);
@@ -122,8 +123,8 @@ bool IsNight(const fs::path& directory) {
 
 Night ReadNight(const fs::path& directory) {
   if (!IsNight(directory)) {
-    throw UsageError(directory.string() + " is not the output of `cleave suite`: it has no " +
-                     kPlanFile);
+    throw UsageError(Format("{} is not the output of `cleave suite`: it has no {}",
+                            directory.string(), kPlanFile));
   }
   std::string where = directory / kPlanFile;
   try {
@@ -131,7 +132,7 @@ Night ReadNight(const fs::path& directory) {
     ReadRunLines(directory / kRunsFile, &night, &where);
     return night;
   } catch (const std::exception& error) {
-    throw UsageError("cannot read " + where + ": " + error.what());
+    throw UsageError(Format("cannot read {}: {}", where, error.what()));
   }
 }
 
@@ -183,8 +184,8 @@ NightDirectory::NightDirectory(const fs::path& path) {
   for (const char* name : kFilesBesidePlan) {
     std::error_code absent;
     if (!fs::exists(path / name, absent) || IsNight(path)) continue;
-    throw UsageError((path / name).string() +
-                     " exists and is not from a suite: choose another --output");
+    throw UsageError(Format("{} exists and is not from a suite: choose another --output",
+                            (path / name).string()));
   }
   std::error_code error;
   fs::create_directories(path, error);
@@ -193,8 +194,9 @@ NightDirectory::NightDirectory(const fs::path& path) {
   lock_ = ScopedFd(open((path_ / kLockFile).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666));
   if (lock_.get() < 0) ThrowFileError(errno, "cannot write to", path);
   if (!AwaitNightLock(lock_.get(), std::chrono::seconds(5))) {
-    throw UsageError("another suite is running in " + path.string() +
-                     ": each suite and each shard needs its own --output");
+    throw UsageError(
+        Format("another suite is running in {}: each suite and each shard needs its own --output",
+               path.string()));
   }
 }
 

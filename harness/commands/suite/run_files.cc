@@ -6,6 +6,7 @@
 
 #include <fstream>
 
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/base/write_file.h"
 #include "harness/commands/suite/results/findings.h"
@@ -164,8 +165,8 @@ void TrimNodeFiles(const fs::path& run) {
       if (file.path().extension() != ".log" || !fs::is_regular_file(file.symlink_status()) ||
           file.file_size() <= kLongLog)
         continue;
-      ReplaceFile(file, "[The run passed, so Cleave kept only the end of this log.]\n" +
-                            ReadFileEnd(file, kKeptOfLog));
+      ReplaceFile(file, Format("[The run passed, so Cleave kept only the end of this log.]\n{}",
+                               ReadFileEnd(file, kKeptOfLog)));
     }
   }
 }

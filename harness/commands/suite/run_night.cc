@@ -7,6 +7,7 @@
 #include <list>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/commands/suite/child_run.h"
 #include "harness/commands/suite/classify.h"
@@ -32,7 +33,7 @@ std::vector<std::string> TestFolders(const Night& night) {
   std::set<std::string> taken;
   for (size_t i = 0; i < night.tests.size(); ++i) {
     const std::string folder = "runs/" + FolderName(night.tests[i].name);
-    folders.push_back(taken.insert(folder).second ? folder : folder + "." + std::to_string(i + 1));
+    folders.push_back(taken.insert(folder).second ? folder : Format("{}.{}", folder, i + 1));
   }
   return folders;
 }
@@ -161,7 +162,7 @@ class NightRunner {
       step();
     } catch (const std::exception& error) {
       if (night_.problems.empty())
-        night_.problems.push_back("The suite stopped: " + suite_.redact(error.what()));
+        night_.problems.push_back(Format("The suite stopped: {}", suite_.redact(error.what())));
       pool_.Stop();
     }
   }
@@ -215,7 +216,7 @@ class NightRunner {
   }
 
   std::string FolderOf(const QueuedRun& run) const {
-    return folders_[run.test] + "/" + std::to_string(run.seed) + (run.repeats ? "-alone" : "");
+    return Format("{}/{}{}", folders_[run.test], run.seed, run.repeats ? "-alone" : "");
   }
 
   std::optional<NightRun> Work(const QueuedRun& queued, NightRun run, const std::atomic<bool>& stop,
@@ -347,10 +348,10 @@ void ResumeNight(const Suite& suite, Night stored, Night* night) {
   std::string difference =
       stored.merged ? "it was merged from shards" : PlanDifference(stored, *night);
   if (difference.empty() && stored.shard != night->shard)
-    difference = "it is shard " + std::to_string(stored.shard);
+    difference = Format("it is shard {}", stored.shard);
   if (!difference.empty()) {
-    throw UsageError("the output directory holds another suite run: " + difference +
-                     ". Choose another --output");
+    throw UsageError(Format(
+        "the output directory holds another suite run: {}. Choose another --output", difference));
   }
   night->started = stored.started;
   night->past = std::move(stored.past);

@@ -7,6 +7,7 @@
 #include <numeric>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/random.h"
 #include "harness/base/version.h"
 #include "harness/base/words.h"
@@ -20,7 +21,7 @@ std::vector<uint64_t> FreshSeeds(const std::string& night, const std::string& te
   constexpr uint64_t kShortEnoughToType = 1'000'000'000;
   std::vector<uint64_t> seeds(count);
   std::iota(seeds.begin(), seeds.end(),
-            Random::For(0, night + "\n" + test).Below(kShortEnoughToType));
+            Random::For(0, Format("{}\n{}", night, test)).Below(kShortEnoughToType));
   return seeds;
 }
 
@@ -29,7 +30,7 @@ std::vector<uint64_t> FreshSeeds(const std::string& night, const std::string& te
 std::string KnownFailure::Words() const {
   // The ticket of an option --known is that option itself.
   const std::string patterns = Join(anomalies);
-  return ticket.ends_with(patterns) ? ticket : ticket + " (" + patterns + ")";
+  return ticket.ends_with(patterns) ? ticket : Format("{} ({})", ticket, patterns);
 }
 
 bool NamesTest(const std::string& pattern, const std::string& name) {
@@ -53,7 +54,7 @@ Night PlanNight(const Suite& suite, const std::string& seed) {
     std::string name = suite.redact(test.name);
     // The tests of a matrix may differ in nothing but a secret.
     for (int i = 2; !names.insert(name).second; ++i)
-      name = suite.redact(test.name) + " #" + std::to_string(i);
+      name = Format("{} #{}", suite.redact(test.name), i);
     std::vector<std::string> written, command = {called != nullptr ? called : "cleave", "test"};
     for (const std::string& word : test.request.Words()) command.push_back(suite.redact(word));
     for (const std::string& word : test.written.empty() ? test.request.Words() : test.written)
@@ -79,21 +80,19 @@ Night PlanNight(const Suite& suite, const std::string& seed) {
 }
 
 std::string PlanDifference(const Night& a, const Night& b) {
-  if (a.seed != b.seed) return "its seed is " + a.seed + ", not " + b.seed;
+  if (a.seed != b.seed) return Format("its seed is {}, not {}", a.seed, b.seed);
   if (a.shards != b.shards) {
-    return "its number of shards is " + std::to_string(a.shards) + ", not " +
-           std::to_string(b.shards);
+    return Format("its number of shards is {}, not {}", a.shards, b.shards);
   }
   if (a.tests.size() != b.tests.size()) {
-    return "its number of tests is " + std::to_string(a.tests.size()) + ", not " +
-           std::to_string(b.tests.size());
+    return Format("its number of tests is {}, not {}", a.tests.size(), b.tests.size());
   }
   for (size_t i = 0; i < a.tests.size(); ++i) {
     const NightTest &x = a.tests[i], &y = b.tests[i];
-    if (x.name != y.name) return "it has the test '" + x.name + "' in place of '" + y.name + "'";
+    if (x.name != y.name) return Format("it has the test '{}' in place of '{}'", x.name, y.name);
     if (x.arguments != y.arguments || x.seeds != y.seeds || x.expect != y.expect ||
         x.hunt != y.hunt || (x.explore.budget > 0) != (y.explore.budget > 0)) {
-      return "its test '" + x.name + "' has other arguments, seeds or expected anomalies";
+      return Format("its test '{}' has other arguments, seeds or expected anomalies", x.name);
     }
   }
   return "";

@@ -2,6 +2,7 @@
 #include <set>
 
 #include "harness/base/duration.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/user_json.h"
 #include "harness/commands/suite/suite.h"
@@ -27,8 +28,8 @@ void ReadSeeds(const Json& seeds, SuiteTest* test) {
       test->seeds.push_back(seed.get<uint64_t>());
   }
   if (!seeds.is_array() || seeds.empty() || seen.size() != seeds.size()) {
-    throw UsageError("\"seeds\" must be a number from 1 to " + Grouped(kMostRuns) +
-                     ", or a list of different seeds");
+    throw UsageError(Format("\"seeds\" must be a number from 1 to {}, or a list of different seeds",
+                            Grouped(kMostRuns)));
   }
 }
 
@@ -72,23 +73,24 @@ void ReadExpectation(const Json& row, Expectation* expectation) {
   if (word == "invalid") expectation->expect = {"*"};
   for (const std::string key : {"also", "never", "versions", "at_least", "hunt", "compare"}) {
     if (row.contains(key) && expectation->expect.empty())
-      throw UsageError("\"" + key + "\" needs an anomaly in \"expect\"");
+      throw UsageError(Format("\"{}\" needs an anomaly in \"expect\"", key));
   }
   expectation->never = JsonReader(row).Texts("never");
   expectation->hunt = JsonReader(row).Flag("hunt");
   for (const std::string key : {"at_least", "explore"}) {
     if (expectation->hunt && row.contains(key))
-      throw UsageError("a \"hunt\" ends at its first hit, so it cannot have \"" + key + "\"");
+      throw UsageError(Format("a \"hunt\" ends at its first hit, so it cannot have \"{}\"", key));
   }
   expectation->versions = VersionsOfRow(row);
 }
 
 SuiteTest WithOption(SuiteTest test, const std::string& option, const Json& value) {
   if (value.is_structured() || value.is_null()) {
-    throw UsageError("the values of \"" + option + "\" must be strings, numbers, true or false");
+    throw UsageError(
+        Format("the values of \"{}\" must be strings, numbers, true or false", option));
   }
   const std::string text = value.is_string() ? value.get<std::string>() : DumpJson(value);
-  test.name += "/" + option + "=" + text;
+  test.name += Format("/{}={}", option, text);
   if (value != false) test.written.push_back("--" + option);
   if (!value.is_boolean()) test.written.push_back(text);
   return test;
@@ -101,9 +103,9 @@ std::vector<SuiteTest> ExpandMatrix(const SuiteTest& row, const Json& matrix) {
   for (const auto& axis : matrix.items()) {
     const Json& values = axis.value();
     if (!values.is_array() || values.empty())
-      throw UsageError("\"" + axis.key() + "\" of the matrix must be a list of values");
+      throw UsageError(Format("\"{}\" of the matrix must be a list of values", axis.key()));
     if (tests.size() * values.size() > kMostTests)
-      throw UsageError("the matrix has more than " + Grouped(kMostTests) + " tests");
+      throw UsageError(Format("the matrix has more than {} tests", Grouped(kMostTests)));
     const std::string option = axis.key().substr(axis.key().starts_with("--") ? 2 : 0);
     std::vector<SuiteTest> more;
     for (const SuiteTest& test : tests) {
@@ -129,7 +131,7 @@ void ReadKnown(const Json& json, std::vector<SuiteTest>* tests) {
       used = true;
     }
     if (!used)
-      throw UsageError("a known failure names '" + pattern + "', but there is no such test");
+      throw UsageError(Format("a known failure names '{}', but there is no such test", pattern));
   }
 }
 
@@ -189,11 +191,11 @@ void ReadRows(const Json& rows, const SuiteTest& defaults, Suite* suite) {
         suite->tests.push_back(std::move(test));
       }
     } catch (const UsageError& error) {
-      throw UsageError("row " + std::to_string(i + 1) + " (" + TextAt(rows[i], "name", "no name") +
-                       "): " + error.what());
+      throw UsageError(
+          Format("row {} ({}): {}", i + 1, TextAt(rows[i], "name", "no name"), error.what()));
     }
     if (runs > kMostRuns)
-      throw UsageError("the suite has more than " + Grouped(kMostRuns) + " runs");
+      throw UsageError(Format("the suite has more than {} runs", Grouped(kMostRuns)));
   }
 }
 
@@ -220,7 +222,7 @@ Suite ReadSuite(const fs::path& file) {
     suite.dismissed = ReadDismissed(At(json, "dismissed"));
     return suite;
   } catch (const UsageError& error) {
-    throw UsageError(file.string() + ": " + error.what());
+    throw UsageError(Format("{}: {}", file.string(), error.what()));
   } catch (const std::runtime_error& unreadable) {
     throw UsageError(unreadable.what());
   }

@@ -1,6 +1,7 @@
 // See suite_values.h.
 #include "harness/commands/suite/suite_values.h"
 
+#include "harness/base/format.h"
 #include "harness/base/shell_word.h"
 
 namespace cleave {
@@ -16,7 +17,7 @@ std::vector<std::string> SuiteWords(const JsonReader& row, const std::string& ke
     return words;
   }
   const auto split = SplitAsSh(row.Text(key));
-  if (!split) row.Fail("\"" + key + "\" has a quote that is not closed");
+  if (!split) row.Fail(Format("\"{}\" has a quote that is not closed", key));
   return *split;
 }
 

@@ -1,6 +1,7 @@
 // See assertion_watch.h.
 #include "harness/controller/assertions/assertion_watch.h"
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/controller/assertions/python_catalog.h"
 #include "harness/record/data_folder.h"
@@ -90,7 +91,7 @@ asio::awaitable<void> AssertionWatch::Release(std::vector<std::string>* warnings
       co_await WritePythonCatalog(run_.setup.options, sources_,
                                   folder_of_commands_ / kAssertionFile);
     } catch (const std::system_error& error) {
-      warnings->push_back(std::string("cannot list the assertions of Python: ") + error.what());
+      warnings->push_back(Format("cannot list the assertions of Python: {}", error.what()));
     }
     CommandEnded();
   }
@@ -120,7 +121,8 @@ void AssertionWatch::Record(RecordedAssertion assertion) {
   if (failed && !node.empty())
     assertion.excuse = excuses_[node].FaultBehind(run_.nemesis, node, ExitKind::kAborted);
   // All servers have the same catalog, and it does not matter on which of them an assertion held.
-  const std::string who = assertion.command + (failed ? node + " " + assertion.excuse : "");
+  const std::string who =
+      assertion.command + (failed ? Format("{} {}", node, assertion.excuse) : "");
   if (!known_[who].Admit(&assertion)) return;
   run_.setup.mark(kAssertionMark, assertion.ToJson());
   if (!assertion.command.empty()) {

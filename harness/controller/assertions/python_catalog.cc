@@ -4,9 +4,10 @@
 #include <fcntl.h>
 
 #include <algorithm>
-#include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/base/kept_process.h"
+#include "harness/base/split.h"
 #include "harness/run/nodes/assertion_file.h"
 #include "harness/run/sleep.h"
 #include "workloads/own/workload_file.h"
@@ -18,11 +19,10 @@ asio::awaitable<void> WritePythonCatalog(const TestOptions& options, std::set<st
   namespace fs = std::filesystem;
   constexpr std::chrono::seconds kLongestScan{20};
   const fs::path folder = options.folder;
-  std::string lines = options.run + " " + options.check + " " + options.setup, python;
+  std::string lines = Format("{} {} {}", options.run, options.check, options.setup), python;
   std::ranges::replace_if(
       lines, [](char c) { return std::string_view(";&|()<>'\"").contains(c); }, ' ');
-  std::istringstream words(lines);
-  for (std::string word; words >> word;) {
+  for (const std::string& word : SplitWords(lines)) {
     // That of a virtual environment may be the only one that has the SDK.
     const std::string name = fs::path(word).filename();
     const bool is_python = name.substr(0, name.find_last_not_of("0123456789.") + 1) == "python";

@@ -1,6 +1,7 @@
 // See call_kinds.h.
 #include "harness/controller/directory/call_kinds.h"
 
+#include "harness/base/format.h"
 #include "harness/base/random.h"
 
 namespace cleave {
@@ -45,15 +46,17 @@ std::string VerbOfCall(const LoggedCall& call) {
 std::string KindOfCall(const Recording& recording, size_t place) {
   const LoggedCall& call = recording.calls()[place];
   const std::string verb = VerbOfCall(call);
-  if (call.file != kNoFile) return verb + " " + MaskedPath(recording.files()[call.file].last_path);
+  if (call.file != kNoFile)
+    return Format("{} {}", verb, MaskedPath(recording.files()[call.file].last_path));
   // Only the line's first word counts, because the rest may be a value that varies.
   const auto letter = [](unsigned char c) { return std::isalpha(c) != 0; };
-  return verb + " " + std::string(call.bytes.begin(), std::ranges::find_if_not(call.bytes, letter));
+  return Format("{} {}", verb,
+                std::string(call.bytes.begin(), std::ranges::find_if_not(call.bytes, letter)));
 }
 
 std::string KindOfPoint(const Recording& recording, size_t point) {
-  return (point > 1 ? KindOfCall(recording, point - 2) : "") + "\n" +
-         (point > 0 ? KindOfCall(recording, point - 1) : "");
+  return Format("{}\n{}", point > 1 ? KindOfCall(recording, point - 2) : "",
+                point > 0 ? KindOfCall(recording, point - 1) : "");
 }
 
 std::map<size_t, size_t> RoundsOfPoints(const Recording& recording, size_t first, uint64_t seed,

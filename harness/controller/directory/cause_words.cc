@@ -1,8 +1,7 @@
 // See cause_words.h.
 #include "harness/controller/directory/cause_words.h"
 
-#include <format>
-
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/controller/directory/call_kinds.h"
@@ -56,28 +55,31 @@ void TellMissingSync(const Cause& cause, const CrashStory& story, CrashFinding* 
       msync ? std::vector{MaskedPath(mapped)} : FilesToSync(crash, true);
   std::ranges::sort(masked);
   finding->name = "missing-sync";
-  finding->cause = "sync " + Join(masked) + " before " + KindOfLastCall(crash);
-  finding->steps = story.Steps("sync " + what + " here");
+  finding->cause = Format("sync {} before {}", Join(masked), KindOfLastCall(crash));
+  finding->steps = story.Steps(Format("sync {} here", what));
   std::string since;
   if (msync) {
     finding->crash += " The pages that were changed through a mapping were still only in memory.";
-    finding->advice = "Sync " + what + ", as with msync, before " + before + ".";
+    finding->advice = Format("Sync {}, as with msync, before {}.", what, before);
   } else {
     const size_t lost =
         std::prev(std::ranges::lower_bound(crash.loss, crash.point - 1, {}, &LostPart::call))->call;
-    const std::string after = "after " + story.CallInWords(crash.recording->calls()[lost]) + ", ";
+    const std::string after =
+        Format("after {}, ", story.CallInWords(crash.recording->calls()[lost]));
     // A directory may need several syncs, so the headline names the call that this one must follow.
     if (crash.recording->calls()[lost].ChangesNames()) since = after;
-    finding->advice = "Sync " + what + " " + after + "and before " + before + ".";
+    finding->advice = Format("Sync {} {}and before {}.", what, after, before);
     if (lost < crash.Restart().value_or(0)) {
       finding->cause += " after a kill";
       since = "after a kill, ";
-      finding->advice = "Let the recovery sync " + what + " before " + before +
-                        ", because it may find what a killed process has not synced.";
+      finding->advice = Format(
+          "Let the recovery sync {} before {}, because it may find what a killed process has not "
+          "synced.",
+          what, before);
     }
   }
-  finding->headline = what + (files.size() > 1 ? " were" : " was") + " not synced " + since +
-                      "before " + story.LastInWords() + ".";
+  finding->headline = Format("{} {} not synced {}before {}.", what,
+                             files.size() > 1 ? "were" : "was", since, story.LastInWords());
 }
 
 std::string WentOnInWords(const CrashStory& story) {
@@ -97,8 +99,8 @@ void TellIgnoredError(const Crash& crash, size_t failed, const CrashStory& story
   const auto goes_on = [](const LoggedCall& call) { return call.kind != LoggedCall::kEvict; };
   if (std::none_of(calls.begin() + failed + 1, calls.begin() + crash.point, goes_on)) {
     finding->name = "torn-write";
-    finding->cause = "stop at a failed " + KindOfCall(*crash.recording, failed);
-    finding->headline = "The check fails on what a failed sync of " + file + " leaves.";
+    finding->cause = Format("stop at a failed {}", KindOfCall(*crash.recording, failed));
+    finding->headline = Format("The check fails on what a failed sync of {} leaves.", file);
     finding->advice =
         "The program was right to stop. But the file can keep its new size, with zeros or older "
         "bytes in the unsaved pages. Let the recovery detect that, as with a checksum.";
@@ -106,10 +108,10 @@ void TellIgnoredError(const Crash& crash, size_t failed, const CrashStory& story
   }
   const std::string then = WentOnInWords(story);
   finding->name = "ignored-sync-error";
-  finding->cause = "go on after a failed " + KindOfCall(*crash.recording, failed);
+  finding->cause = Format("go on after a failed {}", KindOfCall(*crash.recording, failed));
   finding->headline =
-      repeated ? "A second sync of " + file + " saved nothing of the failed one, but " + then + "."
-               : "A sync of " + file + " failed, but " + then + ".";
+      repeated ? Format("A second sync of {} saved nothing of the failed one, but {}.", file, then)
+               : Format("A sync of {} failed, but {}.", file, then);
   finding->advice =
       "Stop after a failed sync, or write its data again. Linux marks the pages clean, so no later "
       "sync saves them.";
@@ -124,8 +126,9 @@ void TellMishandledError(const Crash& crash, size_t failed, const CrashStory& st
                          CrashFinding* finding) {
   const LoggedCall& call = crash.recording->calls()[failed];
   finding->name = "mishandled-error";
-  finding->cause = "mishandle " + KindOfFailure(*crash.recording, failed);
-  finding->headline = story.FailureInWords(failed) + ", and then " + WentOnInWords(story) + ".";
+  finding->cause = Format("mishandle {}", KindOfFailure(*crash.recording, failed));
+  finding->headline =
+      Format("{}, and then {}.", story.FailureInWords(failed), WentOnInWords(story));
   finding->advice = call.kind == LoggedCall::kFailedSync
                         ? "What a failed sync was to save may be there all the same. So remove or "
                           "undo nothing that it may need."
@@ -142,21 +145,21 @@ void TellUnsafeUpdate(const Cause& cause, const CrashStory& story, CrashFinding*
   finding->name = torn ? "torn-write" : "not-atomic";
   finding->cause = (torn ? "tear " : "crash after ") + KindOfLastCall(cause.crash);
   if (torn && last.ChangesNames()) {
-    finding->headline = "The check fails if " + story.CallInWords(last) + " leaves both names.";
+    finding->headline = Format("The check fails if {} leaves both names.", story.CallInWords(last));
     finding->advice = "No sync would help. Let the recovery remove the old name.";
   } else if (torn) {
-    finding->headline = "The check fails if a write to " + AsCode(last.path) + " is torn.";
-    finding->advice = std::format(
+    finding->headline = Format("The check fails if a write to {} is torn.", AsCode(last.path));
+    finding->advice = Format(
         "No sync would help, because a disk writes only {} bytes as a whole, and a file's size "
         "apart from its data. Let the recovery detect a torn write, as with a checksum, and cut it "
         "off before the next write. Or write a new file and rename it.",
         cause.crash.recording->sector());
   } else if (last.kind == LoggedCall::kLine) {
-    finding->headline = "The data was not even written when " + story.LastInWords() + ".";
+    finding->headline = Format("The data was not even written when {}.", story.LastInWords());
     finding->advice = "No sync would help. Write the data and sync it before you print that line.";
   } else {
-    finding->headline = "An update is not atomic: the check fails if a crash follows " +
-                        story.CallInWords(last) + ".";
+    finding->headline = Format("An update is not atomic: the check fails if a crash follows {}.",
+                               story.CallInWords(last));
     finding->advice =
         "No sync would help, because nothing was lost. Let the recovery finish or undo such an "
         "update, or write a new file and rename it.";
@@ -169,11 +172,12 @@ void TellUnsafeUpdate(const Cause& cause, const CrashStory& story, CrashFinding*
 void TellBadRecovery(const Crash& crash, const CrashStory& story, CrashFinding* finding) {
   const bool line = story.last().kind == LoggedCall::kLine;
   finding->name = "bad-recovery";
-  finding->cause = line ? "commit after a recovery" : KindOfLastCall(crash) + " after a recovery";
+  finding->cause =
+      line ? "commit after a recovery" : Format("{} after a recovery", KindOfLastCall(crash));
   finding->headline =
-      line ? "After a recovery, a commit was lost although " + story.LastInWords() + "."
-           : "After a recovery, the check fails if a crash follows " +
-                 story.CallInWords(story.last()) + ".";
+      line ? Format("After a recovery, a commit was lost although {}.", story.LastInWords())
+           : Format("After a recovery, the check fails if a crash follows {}.",
+                    story.CallInWords(story.last()));
   finding->advice = kAdviceOnRecovery;
 }
 
@@ -216,7 +220,7 @@ CrashFinding DescribeCause(const Cause& cause) {
   finding.headline = AsSentence(finding.headline);
   if (crash.LifeNow() == kLifeOfCheck) {
     finding.cause += " in the recovery";
-    finding.headline = "The recovery does not survive a crash. " + finding.headline;
+    finding.headline = Format("The recovery does not survive a crash. {}", finding.headline);
   }
   return finding;
 }
@@ -230,17 +234,17 @@ CrashFinding DescribeFailedStart(const Crash& end, const RecordedCommand& run) {
   finding.steps.back() = {CrashStep::kCrash, "--run fails"};
   finding.crash = end.earlier ? CrashStory(*end.earlier).Sentences() : "";
   if (failed) {
-    finding.cause = "die at " + KindOfFailure(*end.recording, *failed);
-    finding.headline = "--run " + run.Ending() + " after " + story.FailureInWords(*failed) + ".";
+    finding.cause = Format("die at {}", KindOfFailure(*end.recording, *failed));
+    finding.headline = Format("--run {} after {}.", run.Ending(), story.FailureInWords(*failed));
     finding.advice = "The program may stop at such an error, but with an exit code of its own.";
   } else if (end.earlier) {
     finding.cause = "fail in a further life";
-    finding.headline = std::format("--run {} in its life {}, on a state that the check accepts.",
-                                   run.Ending(), end.life);
+    finding.headline = Format("--run {} in its life {}, on a state that the check accepts.",
+                              run.Ending(), end.life);
     finding.advice = "Let the program start on whatever a crash leaves, and on its own results.";
   } else {
     finding.cause = "die without a fault";
-    finding.headline = "--run " + run.Ending() + " without any fault, when it was repeated.";
+    finding.headline = Format("--run {} without any fault, when it was repeated.", run.Ending());
   }
   return finding;
 }

@@ -8,9 +8,9 @@
 
 #include <algorithm>
 #include <csignal>
-#include <format>
 #include <future>
 
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 #include "harness/base/write_file.h"
 #include "harness/controller/directory/dumps.h"
@@ -35,7 +35,7 @@ void PrepareForCommands() {
 }
 
 std::filesystem::path RightDump(const std::filesystem::path& saved, size_t place) {
-  return saved / std::format("right-dump-{}", place + 1);
+  return saved / Format("right-dump-{}", place + 1);
 }
 
 /// Each job has a recording of its own at times, and always a copy of the directory.
@@ -131,7 +131,7 @@ class CrashSearcher {
         }
         failed.finding.saved = folder;
       } catch (const std::system_error& error) {
-        result_.warnings.push_back(std::string("a failed state was not kept: ") + error.what());
+        result_.warnings.push_back(Format("a failed state was not kept: {}", error.what()));
       }
       return failed.finding;
     };

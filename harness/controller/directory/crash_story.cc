@@ -4,8 +4,8 @@
 #include <sys/stat.h>
 
 #include <cstring>
-#include <format>
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/controller/directory/call_kinds.h"
 #include "harness/history/verdict_words.h"
@@ -16,8 +16,8 @@ namespace cleave {
 namespace {
 
 std::string BytesInWords(ByteRange range) {
-  if (range.begin + 1 == range.end) return std::format("byte {}", range.begin);
-  return std::format("bytes {} to {}", range.begin, range.end - 1);
+  if (range.begin + 1 == range.end) return Format("byte {}", range.begin);
+  return Format("bytes {} to {}", range.begin, range.end - 1);
 }
 
 ByteRange RangeOfWrite(const LoggedCall& write) {
@@ -27,20 +27,21 @@ ByteRange RangeOfWrite(const LoggedCall& write) {
 CrashStep StartOfLife(size_t life) {
   return {CrashStep::kStart, life == kLifeOfCheck ? "the check starts"
                              : life == 1          ? "--run starts"
-                                                  : std::format("--run starts its life {}", life)};
+                                                  : Format("--run starts its life {}", life)};
 }
 
 std::string LifeInWords(size_t life) {
   if (life == kLifeOfCheck) return "The check then began to recover. ";
-  return std::format("The program then began its life {}. ", life);
+  return Format("The program then began its life {}. ", life);
 }
 
 }  // namespace
 
-std::string AsCode(const std::string& text) { return "`" + text + "`"; }
+std::string AsCode(const std::string& text) { return Format("`{}`", text); }
 
 std::string FolderInWords(const std::string& path) {
-  return path.empty() || path == "." ? "the data directory" : "the directory " + AsCode(path);
+  return path.empty() || path == "." ? "the data directory"
+                                     : Format("the directory {}", AsCode(path));
 }
 
 std::string SomeInWords(std::vector<std::string> parts) {
@@ -48,7 +49,7 @@ std::string SomeInWords(std::vector<std::string> parts) {
   if (parts.size() > kMostNamed + 1) {
     const size_t more = parts.size() - kMostNamed;
     parts.resize(kMostNamed);
-    parts.push_back(Grouped(more) + " more");
+    parts.push_back(Format("{} more", Grouped(more)));
   }
   return JoinWithAnd(std::move(parts));
 }
@@ -67,31 +68,33 @@ std::string CrashStory::FileInWords(const LoggedCall& call) const {
 }
 
 CrashStep CrashStory::StepOf(const LoggedCall& call) const {
-  CrashStep step = {CrashStep::kCall, VerbOfCall(call) + " " + call.path};
+  CrashStep step = {CrashStep::kCall, Format("{} {}", VerbOfCall(call), call.path)};
   switch (call.kind) {
     case LoggedCall::kLine:
       return {CrashStep::kLine, Shorten(Redact(WithoutLastBlanks(call.bytes)), 80)};
     case LoggedCall::kCreate:
       return {step.kind, (IsFolder(call.file) ? "mkdir " : "create ") + call.new_path};
     case LoggedCall::kLink:
-    case LoggedCall::kRename: return {step.kind, step.text + " to " + call.new_path};
-    case LoggedCall::kExchange: return {step.kind, step.text + " and " + call.new_path};
+    case LoggedCall::kRename: return {step.kind, Format("{} to {}", step.text, call.new_path)};
+    case LoggedCall::kExchange: return {step.kind, Format("{} and {}", step.text, call.new_path)};
     case LoggedCall::kWrite:
-      if (call.hole) step.text = "punch " + call.path;
+      if (call.hole) step.text = Format("punch {}", call.path);
       step.note = BytesInWords(RangeOfWrite(call)) + (call.mapped ? ", through a mapping" : "");
       return step;
     case LoggedCall::kResize:
-      return {step.kind, "truncate " + call.path, "to " + CountOf(call.offset, "byte")};
+      return {step.kind, Format("truncate {}", call.path),
+              Format("to {}", CountOf(call.offset, "byte"))};
     case LoggedCall::kEvict:
-      return {step.kind, "close " + call.path, "its unsaved pages leave the cache"};
+      return {step.kind, Format("close {}", call.path), "its unsaved pages leave the cache"};
     case LoggedCall::kAttributes: return {step.kind, step.text, "its mode or attributes"};
     case LoggedCall::kSyncAll: return {step.kind, VerbOfCall(call)};
     case LoggedCall::kFailedSync: return {CrashStep::kFailed, step.text, "fails with EIO"};
     case LoggedCall::kRefused:
-      return {CrashStep::kFailed, IsFolder(call.file) ? "create in " + call.path : step.text,
+      return {CrashStep::kFailed,
+              IsFolder(call.file) ? Format("create in {}", call.path) : step.text,
               IsRestOfWrite(recording_, &call - calls_.data())
                   ? "is short: it takes none of its further bytes"
-                  : std::format("fails with {}", strerrorname_np(call.error))};
+                  : Format("fails with {}", strerrorname_np(call.error))};
     case LoggedCall::kRestart: return StartOfLife(call.offset);
     default: return {step.kind, step.text, IsFolder(call.file) ? "a directory" : ""};
   }
@@ -99,29 +102,29 @@ CrashStep CrashStory::StepOf(const LoggedCall& call) const {
 
 std::string CrashStory::CallInWords(const LoggedCall& call) const {
   const CrashStep step = StepOf(call);
-  if (call.kind == LoggedCall::kLine) return "the line \"" + step.text + "\"";
+  if (call.kind == LoggedCall::kLine) return Format("the line \"{}\"", step.text);
   if (call.kind == LoggedCall::kRestart) return "the restart";
   const bool placed = call.kind == LoggedCall::kWrite || call.kind == LoggedCall::kResize;
-  return AsCode(step.text) + (placed ? " (" + step.note + ")" : "");
+  return AsCode(step.text) + (placed ? Format(" ({})", step.note) : "");
 }
 
 std::string CrashStory::LastInWords() const {
   if (last().kind != LoggedCall::kLine) return CallInWords(last());
-  return "the program printed \"" + StepOf(last()).text + "\"";
+  return Format("the program printed \"{}\"", StepOf(last()).text);
 }
 
 std::string CrashStory::FailureInWords(size_t place) const {
   const LoggedCall& call = calls_[place];
   const std::string file = FileInWords(call);
-  if (call.kind == LoggedCall::kFailedSync) return "a sync of " + file + " failed with EIO";
+  if (call.kind == LoggedCall::kFailedSync) return Format("a sync of {} failed with EIO", file);
   if (IsRestOfWrite(recording_, place)) {
-    return std::format("a write to {} took only its first {}", file,
-                       CountOf(calls_[place - 1].length, "byte"));
+    return Format("a write to {} took only its first {}", file,
+                  CountOf(calls_[place - 1].length, "byte"));
   }
   const std::string what = IsFolder(call.file) ? "a new name in "
                            : call.length > 0   ? "a write to "
                                                : "an allocation for ";
-  return what + file + " failed with " + strerrorname_np(call.error);
+  return Format("{}{} failed with {}", what, file, strerrorname_np(call.error));
 }
 
 std::string CrashStory::LostBytes(const LostPart& part) const {
@@ -139,14 +142,14 @@ bool CrashStory::LosesPower() const {
 std::string CrashStory::Sentences() const {
   std::string story;
   if (crash_.earlier)
-    story = CrashStory(*crash_.earlier).Sentences() + " " + LifeInWords(crash_.life);
+    story = Format("{} {}", CrashStory(*crash_.earlier).Sentences(), LifeInWords(crash_.life));
   if (const std::optional<size_t> failure = crash_.Failure()) {
-    story += "A" + FailureInWords(*failure).substr(1) + ". ";
+    story += Format("A{}. ", FailureInWords(*failure).substr(1));
   }
   if (const std::optional<size_t> restart = crash_.Restart()) {
-    story += "The program was killed" +
-             (*restart > 0 ? " after " + CallInWords(calls_[*restart - 1]) : "") +
-             ", and the kernel kept what was not synced. " + LifeInWords(crash_.LifeNow());
+    story += Format("The program was killed{}, and the kernel kept what was not synced. {}",
+                    *restart > 0 ? Format(" after {}", CallInWords(calls_[*restart - 1])) : "",
+                    LifeInWords(crash_.LifeNow()));
   }
   if (crash_.point == 0) return story;
   const bool torn = !crash_.loss.empty() && crash_.loss.back().call + 1 == crash_.point;
@@ -158,16 +161,18 @@ std::string CrashStory::Sentences() const {
   for (const LostPart& part : crash_.loss) {
     const bool is_last = part.call + 1 == crash_.point;
     const std::string call = is_last ? "that call" : CallInWords(calls_[part.call]);
-    lost.push_back(LosesOnlyOldName(crash_, part) ? "the removal of the old name by " + call
-                   : !part.IsWhole()              ? LostBytes(part) + " of " + call
-                   : part.zeros ? (calls_[part.call].kind == LoggedCall::kWrite ? "the data of "
-                                                                                : "the size of ") +
-                                      call
-                                : call);
+    lost.push_back(
+        LosesOnlyOldName(crash_, part) ? Format("the removal of the old name by {}", call)
+        : !part.IsWhole()              ? Format("{} of {}", LostBytes(part), call)
+        : part.zeros
+            ? (calls_[part.call].kind == LoggedCall::kWrite ? "the data of " : "the size of ") +
+                  call
+            : call);
   }
-  story += lost.empty() ? "." : ", and with it " + SomeInWords(lost) + ".";
+  story += lost.empty() ? "." : Format(", and with it {}.", SomeInWords(lost));
   if (std::ranges::none_of(crash_.loss, &LostPart::zeros)) return story;
-  return story + " A file's size and its data reach the disk apart, so it had zeros there.";
+  return Format("{} A file's size and its data reach the disk apart, so it had zeros there.",
+                story);
 }
 
 CrashStep CrashStory::StepAtCrash(size_t place) const {
@@ -211,7 +216,8 @@ std::vector<CrashStep> CrashStory::Steps(const std::string& fix) const {
   size_t next = 0;
   for (const size_t call : shown) {
     if (call == next + 1) steps.push_back(StepAtCrash(next++));
-    if (call > next) steps.push_back({CrashStep::kSkipped, Grouped(call - next) + " more steps"});
+    if (call > next)
+      steps.push_back({CrashStep::kSkipped, Format("{} more steps", Grouped(call - next))});
     if (call + 1 == crash_.point && !fix.empty()) steps.push_back({CrashStep::kFix, fix});
     if (calls_[call].kind == LoggedCall::kRestart) steps.push_back({CrashStep::kCrash, "kill"});
     steps.push_back(StepAtCrash(call));

@@ -1,8 +1,7 @@
 // See dumps.h.
 #include "harness/controller/directory/dumps.h"
 
-#include <format>
-
+#include "harness/base/format.h"
 #include "harness/controller/directory/call_kinds.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/logins/secrets.h"
@@ -31,7 +30,7 @@ std::string QuotedPart(const std::string& dump, size_t difference) {
   const size_t line = difference == 0 ? 0 : dump.rfind('\n', difference - 1) + 1;
   const size_t begin = std::max(line, difference - std::min(difference, kBefore));
   const std::string part = dump.substr(begin, dump.find('\n', difference) - begin);
-  return std::format("\"{}{}\"", begin > line ? "…" : "", Shorten(part, kLongest));
+  return Format("\"{}{}\"", begin > line ? "…" : "", Shorten(part, kLongest));
 }
 
 }  // namespace
@@ -75,9 +74,9 @@ std::string DifferenceOfDumps(const std::string& dump, const std::vector<std::st
     const std::string other = Redact(right[i]);
     const auto differs = std::ranges::mismatch(shown, other).in1;
     const size_t at = differs - shown.begin();
-    words += std::format("{}Line {} of the dump has {}, but {} at the program's {} line.",
-                         i == 0 ? "" : " ", std::count(shown.begin(), differs, '\n') + 1,
-                         QuotedPart(shown, at), QuotedPart(other, at), i == 0 ? "last" : "next");
+    words += Format("{}Line {} of the dump has {}, but {} at the program's {} line.",
+                    i == 0 ? "" : " ", std::count(shown.begin(), differs, '\n') + 1,
+                    QuotedPart(shown, at), QuotedPart(other, at), i == 0 ? "last" : "next");
   }
   return words;
 }

@@ -1,7 +1,7 @@
 // What an Explorer lets follow a crash: the recovery of the check, and further lives of --run.
 #include <bit>
-#include <format>
 
+#include "harness/base/format.h"
 #include "harness/controller/directory/call_kinds.h"
 #include "harness/controller/directory/cause_words.h"
 #include "harness/controller/directory/dumps.h"
@@ -25,8 +25,7 @@ std::string KindOfLoss(const Crash& crash) {
   }
   if (crash.loss.empty()) return crash.Failure() ? "error" : "nothing";
   const LostPart& last = crash.loss.back();
-  return std::format("{} {} {}", KindOfCall(*crash.recording, last.call), last.IsWhole(),
-                     last.zeros);
+  return Format("{} {} {}", KindOfCall(*crash.recording, last.call), last.IsWhole(), last.zeros);
 }
 
 }  // namespace
@@ -88,8 +87,8 @@ void Explorer::NotePassed(const Crash& crash, uint64_t traces, Turn turn) {
   std::vector<std::string> kinds;
   if (first_.lives && life != kLifeOfCheck && life < kMostLives && !faults_.rules.empty()) {
     // Further recordings would stay in memory, so they get few lives.
-    kinds = {std::format("{} {} {}", life, crash.Lines().empty(),
-                         of_run ? KindOfLoss(crash) : std::to_string(crash.loss.empty()))};
+    kinds = {Format("{} {} {}", life, crash.Lines().empty(),
+                    of_run ? KindOfLoss(crash) : std::to_string(crash.loss.empty()))};
     if (of_run) kinds.push_back(kinds[0] + KindOfPoint(*run_, crash.point));
   }
   const std::lock_guard lock(mutex_);
@@ -164,7 +163,7 @@ bool Explorer::LiveOn(Workspace& workspace, Turn turn, const Crash& crash) {
   if (!life->command.Succeeded()) {
     const std::string ending = life->command.stopped ? "does not end" : life->command.Ending();
     judge_.NoteUndecided(crash, life->command,
-                         "--run " + ending + " on a state that a crash can leave.",
+                         Format("--run {} on a state that a crash can leave.", ending),
                          life->command.stopped);
     return true;
   }

@@ -1,6 +1,7 @@
 // See first_run.h.
 #include "harness/controller/directory/first_run.h"
 
+#include "harness/base/format.h"
 #include "harness/controller/directory/call_kinds.h"
 #include "harness/controller/own_command/shell_words.h"
 
@@ -73,8 +74,10 @@ Workspace::Outcome FirstRunRecorder::RecordRun(const FileTree& start) {
   }
   const std::string differs = FirstDifference(run.recording->End(), workspace_.Read());
   if (!differs.empty()) {
-    throw std::runtime_error("the recorded calls of --run do not add up to what it has left in " +
-                             differs + ", so Cleave cannot tell what a crash would leave");
+    throw std::runtime_error(
+        Format("the recorded calls of --run do not add up to what it has left in {}, so Cleave "
+               "cannot tell what a crash would leave",
+               differs));
   }
   if (!run.command.Failed()) return run;
   record_.failed_run = run.command;
@@ -121,8 +124,9 @@ bool FirstRunRecorder::TryCheck(PreparedSearch* search) {
   const Recording& run = *search->run.recording;
   const std::string first = options_.setup.empty() ? "an empty directory" : "what --setup has left";
   Require(workspace_.Check(run.start(), "", enough_).command,
-          " on " + first + ", without any lines. It must accept that, because a crash can come " +
-              "before the first write");
+          Format(" on {}, without any lines. It must accept that, because a crash can come before "
+                 "the first write",
+                 first));
   const auto hangs = [&](std::chrono::nanoseconds age) {
     return age > search->check.longest || enough_(age);
   };

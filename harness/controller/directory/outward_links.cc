@@ -7,12 +7,12 @@
 
 #include <algorithm>
 #include <climits>
-#include <format>
 #include <mutex>
 #include <ranges>
 #include <set>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/cluster/disk/disk_recorder.h"
 #include "harness/cluster/view/read_only.h"
@@ -43,8 +43,8 @@ std::string TextOfCall(const HeldCall& call, int argument) {
 fs::path PlaceOfNewLink(const HeldCall& call) {
   const bool has_folder = call.number() == SYS_symlinkat;
   const int folder = has_folder ? static_cast<int>(call.argument(1)) : AT_FDCWD;
-  const fs::path start = folder == AT_FDCWD ? std::format("/proc/{}/cwd", call.thread())
-                                            : std::format("/proc/{}/fd/{}", call.thread(), folder);
+  const fs::path start = folder == AT_FDCWD ? Format("/proc/{}/cwd", call.thread())
+                                            : Format("/proc/{}/fd/{}", call.thread(), folder);
   const fs::path link = start / TextOfCall(call, has_folder ? 2 : 1);
   std::error_code gone;
   return canonical(link.parent_path(), gone) / link.filename();
@@ -59,8 +59,8 @@ void NoteLink(const fs::path& link, const fs::path& data, std::string_view words
   if (!first_outward_link.empty()) return;
   const std::string name = IsStoredLink(link, data)
                                ? "{data}/" + link.lexically_relative(data).string()
-                               : link.filename().string() + " in $TMPDIR";
-  first_outward_link = std::format("{} {}", name, words);
+                               : Format("{} in $TMPDIR", link.filename().string());
+  first_outward_link = Format("{} {}", name, words);
 }
 
 /// The file that a write to this path would change or create. It is empty after a loop of links.
@@ -115,7 +115,7 @@ void ProtectTargetOfLink(const fs::path& link, const fs::path& target, const fs:
   thread_local std::set<fs::path> guarded;  // Each thread has its own mounts.
   if (std::error_code none; !exists(target.parent_path(), none) || guarded.contains(target)) return;
   if (std::error_code none; is_other(target, none)) return;  // such as /dev/null
-  NoteLink(link, data, std::format("{} a link out of {{data}}, to {}", verb, target.string()));
+  NoteLink(link, data, Format("{} a link out of {{data}}, to {}", verb, target.string()));
   for (const fs::path& place : PlacesBehind(target, data.parent_path()))
     ProtectPlace(place, data.parent_path());
   guarded.insert(target);
@@ -132,7 +132,7 @@ bool ClimbsFromName(const fs::path& text) {
 bool GuardLink(const fs::path& link, const fs::path& text, const fs::path& data) {
   const fs::path own = data.parent_path();
   if ((text.is_relative() || LiesIn(text, own.native())) && ClimbsFromName(text)) {
-    NoteLink(link, data, std::format("may become a link out of {{data}}, by {}", text.string()));
+    NoteLink(link, data, Format("may become a link out of {{data}}, by {}", text.string()));
     return false;
   }
   const fs::path target = EndOfLinks(link.parent_path() / text);

@@ -14,6 +14,7 @@
 #include <future>
 #include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/cluster/calls/node_calls.h"
 #include "harness/cluster/network/netlink.h"
 #include "harness/controller/directory/outward_links.h"
@@ -21,12 +22,12 @@
 namespace cleave {
 
 std::filesystem::path MakeMountPointOfPlaces() {
-  const std::string path = "/tmp/cleave-directory-" + std::to_string(geteuid());
-  if (mkdir(path.c_str(), 0700) < 0 && errno != EEXIST) ThrowErrno("cannot make " + path);
+  const std::string path = Format("/tmp/cleave-directory-{}", geteuid());
+  if (mkdir(path.c_str(), 0700) < 0 && errno != EEXIST) ThrowErrno(Format("cannot make {}", path));
   struct stat folder = {};
   Checked(lstat(path.c_str(), &folder), path);
   if (!S_ISDIR(folder.st_mode) || folder.st_uid != geteuid()) {
-    throw std::runtime_error(path + " is not a folder of yours: remove it");
+    throw std::runtime_error(Format("{} is not a folder of yours: remove it", path));
   }
   return path;
 }
@@ -45,7 +46,7 @@ PrivatePlace::PrivatePlace(const std::filesystem::path& mount_point, std::filesy
   NetlinkSocket().Send(request, "bringing loopback up");
   network_ = std::filesystem::read_symlink("/proc/thread-self/ns/net");
   // The kernel gives orphans to the first thread.
-  const std::string children = "/proc/self/task/" + std::to_string(getpid()) + "/children";
+  const std::string children = Format("/proc/self/task/{}/children", getpid());
   orphans_ = ScopedFd(open(children.c_str(), O_RDONLY | O_CLOEXEC));
 
   // This thread starts first, so that the filter does not hold its own calls.
@@ -87,7 +88,7 @@ bool PrivatePlace::KillStrays() const {
     for (pid_t orphan = 0; list >> orphan;) {
       if (waitpid(orphan, nullptr, WNOHANG) != 0) continue;
       std::error_code gone;
-      const std::string link = "/proc/" + std::to_string(orphan) + "/ns/net";
+      const std::string link = Format("/proc/{}/ns/net", orphan);
       if (std::filesystem::read_symlink(link, gone) != network_) continue;
       kill(orphan, SIGKILL);
       waitpid(orphan, nullptr, 0);

@@ -1,6 +1,7 @@
 // See state_judge.h.
 #include "harness/controller/directory/state_judge.h"
 
+#include "harness/base/format.h"
 #include "harness/controller/directory/cause_words.h"
 #include "harness/controller/directory/dumps.h"
 #include "harness/record/findings/accepted.h"
@@ -52,8 +53,9 @@ StateJudge::Judged StateJudge::Decide(Workspace& workspace, const Crash& crash,
   } else if (answer.kind == Answer::kUndecided) {
     if (!alone) return Decide(workspace, crash, state, true);
     NoteUndecided(crash, command,
-                  "The check " + command.Ending() + " on a state that a crash can leave. It must " +
-                      "exit with 0 if the data is right, and with 1 if it is not.");
+                  Format("The check {} on a state that a crash can leave. It must exit with 0 if "
+                         "the data is right, and with 1 if it is not.",
+                         command.Ending()));
   } else if (const std::optional<Judged::Kind> kind = Explain(workspace, crash)) {
     return {*kind};
   } else if (was_alone) {

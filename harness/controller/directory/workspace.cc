@@ -10,6 +10,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 #include "harness/cluster/disk/disk.h"
 #include "harness/controller/directory/call_kinds.h"
@@ -182,7 +183,7 @@ Workspace::Outcome Workspace::Run(RecordedCommand::Role role, size_t life, const
   options_.after_command(role);
   assertions_.CatchUp(0);
   outcome.command = command.End(ending, stopped, assertions_.TakeNews().front().assertions);
-  if (dumps) outcome.dump = ContentOfFile("/proc/thread-self/fd/" + std::to_string(output));
+  if (dumps) outcome.dump = ContentOfFile(Format("/proc/thread-self/fd/{}", output));
   if (std::error_code gone; !is_empty(temporary_, gone)) {
     remove_all(temporary_);
     create_directory(temporary_);
@@ -328,7 +329,7 @@ Workspace::Outcome Workspace::Record(RecordedCommand::Role role, const FileTree&
 
 Workspace::Outcome Workspace::RunElsewhere(const FileTree& state, const Enough& enough) {
   std::string folder = options_.mount_point.string() + "-XXXXXX";
-  if (mkdtemp(folder.data()) == nullptr) ThrowErrno("cannot make " + folder);
+  if (mkdtemp(folder.data()) == nullptr) ThrowErrno(Format("cannot make {}", folder));
   const std::unique_ptr<const char, void (*)(const char*)> removal(
       folder.c_str(), [](const char* path) {
         std::error_code ignored;

@@ -2,8 +2,8 @@
 #include "harness/controller/driver/command_output.h"
 
 #include <iomanip>
-#include <sstream>
 
+#include "harness/base/split.h"
 #include "harness/base/text.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/logins/secrets.h"
@@ -50,8 +50,7 @@ void CommandOutput::End(int64_t time, const RecordedCommand& end) {
   unread_ = {};
   too_long_ = false;
   if (written_ < (end.Succeeded() ? kRoom : 2 * kRoom)) {
-    std::istringstream last(cut_ ? end.said : "");
-    for (std::string line; std::getline(last, line);) Write(time, ':', line);
+    for (const std::string& line : SplitLines(cut_ ? end.said : "")) Write(time, ':', line);
     Write(time, '=', end.Ending());
   }
   out_.flush();

@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 
+#include "harness/base/format.h"
 #include "harness/controller/assertions/assertion_watch.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/logins/secrets.h"
@@ -157,13 +158,13 @@ void CommandStarter::Close() {
 std::vector<std::string> CommandStarter::Warnings() const {
   std::vector<std::string> warnings;
   for (const auto& [option, count] : left_) {
-    warnings.push_back(option + " left " + Grouped(count) +
-                       (count == 1 ? " process" : " processes") +
-                       " in the background, which Cleave has killed; let it wait for its children");
+    warnings.push_back(Format(
+        "{} left {} {} in the background, which Cleave has killed; let it wait for its children",
+        option, Grouped(count), count == 1 ? "process" : "processes"));
   }
   if (output_.dropped() > 0) {
-    warnings.push_back(std::string("your commands printed more than ") + kCommandsLog +
-                       " takes, so it lacks " + CountOf(output_.dropped(), "byte"));
+    warnings.push_back(Format("your commands printed more than {} takes, so it lacks {}",
+                              kCommandsLog, CountOf(output_.dropped(), "byte")));
   }
   return warnings;
 }

@@ -1,6 +1,7 @@
 // Runs a workload that is a user's commands: --setup once, --run again and again, and --check
 // before the faults, after them, and after the audit's restart. It only decides what runs when. The
 // verdict comes from the marks: see workloads/own/commands/judge_commands.cc.
+#include "harness/base/format.h"
 #include "harness/base/hangup.h"
 #include "harness/controller/assertions/assertion_watch.h"
 #include "harness/controller/driver/command_starter.h"
@@ -121,7 +122,7 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
 
   std::string WaitsFor() const override {
     const std::string option = starter_.Running();
-    if (option != "--run") return option.empty() ? "" : "the end of " + option;
+    if (option != "--run") return option.empty() ? "" : Format("the end of {}", option);
     return healed_ ? "the end of --run (give --endless for a load that need not end)" : "";
   }
 
@@ -156,14 +157,14 @@ class Driver : public RunPart, public std::enable_shared_from_this<Driver> {
 
   void Require(const RecordedCommand& end, const std::string& rule) const {
     if (end.Succeeded() || !end.assertion.empty() || starter_.closed()) return;
-    const std::string late = " did not end within --recovery-time, " + Duration(limit_);
-    throw WorkloadError(end.Subject() + (end.stopped ? late : " " + end.Ending() + rule) +
+    const std::string late = Format(" did not end within --recovery-time, {}", Duration(limit_));
+    throw WorkloadError(end.Subject() + (end.stopped ? late : Format(" {}{}", end.Ending(), rule)) +
                         end.Quote());
   }
 
   void Violate(const char* anomaly, const RecordedCommand& end) const {
     setup_.mark(kViolationMark,
-                {{"what", end.Subject() + " " + end.Ending()}, {"anomaly", anomaly}});
+                {{"what", Format("{} {}", end.Subject(), end.Ending())}, {"anomaly", anomaly}});
   }
 
   /// Repeats the check until it has decided, or the recovery time is over.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/controller/phases/final/last_phase.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/run/faults/finish_within.h"
@@ -94,7 +95,8 @@ class RecoveryWrite : public RunPart {
     waits_ = false;
     written_ = error.empty();
     if (written_ || *last.recovery.give_up) co_return;
-    recovery->unwritable = "no node took a write of Cleave's own client (" + Redact(error) + ")";
+    recovery->unwritable =
+        Format("no node took a write of Cleave's own client ({})", Redact(error));
     last.ExcuseFailure(recovery);
     if (!tried_) recovery->excuses.emplace_back("that client was not tried before the faults");
   }

@@ -5,11 +5,12 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <format>
 #include <fstream>
 #include <memory>
 #include <string>
 #include <vector>
+
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -17,7 +18,7 @@ namespace {
 using ProcFolder = std::unique_ptr<DIR, int (*)(DIR*)>;
 
 ProcFolder OpenInProc(pid_t process, std::string_view name) {
-  return {opendir(std::format("/proc/{}/{}", process, name).c_str()), closedir};
+  return {opendir(Format("/proc/{}/{}", process, name).c_str()), closedir};
 }
 
 /// The highest first, because a new descriptor is usually among them.
@@ -42,7 +43,7 @@ bool HasDescriptorOf(pid_t process, std::string_view target) {
 /// Returns 0 if no descendant has it.
 pid_t HolderBelow(pid_t parent, std::string_view target) {
   for (const std::string& thread : NumbersInFolder(OpenInProc(parent, "task"))) {
-    std::ifstream children(std::format("/proc/{}/task/{}/children", parent, thread));
+    std::ifstream children(Format("/proc/{}/task/{}/children", parent, thread));
     for (pid_t child = 0; children >> child;) {
       if (HasDescriptorOf(child, target)) return child;
       if (const pid_t holder = HolderBelow(child, target); holder != 0) return holder;
@@ -54,7 +55,7 @@ pid_t HolderBelow(pid_t parent, std::string_view target) {
 }  // namespace
 
 bool SocketHolders::Hold(uint64_t inode) {
-  const std::string target = std::format("socket:[{}]", inode);
+  const std::string target = Format("socket:[{}]", inode);
   if (last_ != root_ && HasDescriptorOf(last_, target)) return true;
   // A list of children can skip one while another ends, so a miss gets a second look.
   for (int looks = 0; root_ != 0 && looks < 2; ++looks) {

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <cstring>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 namespace {
 
@@ -28,8 +30,10 @@ StoreTraffic::StoreTraffic(ClientRelay* faults, bool local) : faults_(faults) {
                         "");
     }
   } catch (const std::system_error& error) {
-    throw std::runtime_error(std::string("Cleave cannot see the connections of your commands: ") +
-                             error.what() + ". `cleave doctor` says what the kernel needs");
+    throw std::runtime_error(
+        Format("Cleave cannot see the connections of your commands: {}. `cleave doctor` says what "
+               "the kernel needs",
+               error.what()));
   }
 }
 

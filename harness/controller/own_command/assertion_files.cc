@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <csignal>
 
+#include "harness/base/format.h"
 #include "harness/run/nodes/assertion_file.h"
 
 namespace cleave {
@@ -43,7 +44,7 @@ std::string BytesOfOpenFile(int fd, uint64_t begin, size_t size) {
 
 /// A flood must not fill the disk.
 void FreeBytes(int fd, uint64_t begin, uint64_t end) {
-  const std::string path = "/proc/self/fd/" + std::to_string(fd);
+  const std::string path = Format("/proc/self/fd/{}", fd);
   const ScopedFd file(open(path.c_str(), O_WRONLY | O_CLOEXEC | O_NONBLOCK));
   fallocate(file.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, static_cast<off_t>(begin),
             static_cast<off_t>(end - begin));

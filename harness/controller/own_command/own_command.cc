@@ -3,10 +3,10 @@
 
 #include <fcntl.h>
 
-#include <format>
 #include <fstream>
 #include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/controller/own_command/shell_words.h"
@@ -92,13 +92,13 @@ RecordedCommand OwnCommand::End(ProcessEnding ending, bool stopped,
                          .signal = ending.signal,
                          .stopped = stopped};
   if (const int hidden = HasPipe(line_) ? TakePipeNote(pipe_note_) : 0; hidden != 0) {
-    end.doubt = std::format("a command before a pipe had exited with {}", hidden);
+    end.doubt = Format("a command before a pipe had exited with {}", hidden);
   }
   for (const RecordedAssertion& one : assertions) {
     if (one.MayHideFailure()) end.doubt = "Cleave could not read one of its assertions";
     if (one.news != RecordedAssertion::kFailed || !end.assertion.empty()) continue;
-    end.assertion = one.Name() + (one.file.empty() ? "" : " at " + one.Place());
-    if (!one.details.empty()) end.said = "Details: " + one.details;
+    end.assertion = one.Name() + (one.file.empty() ? "" : Format(" at {}", one.Place()));
+    if (!one.details.empty()) end.said = Format("Details: {}", one.details);
   }
   if (end.Succeeded()) return end;
   const std::string lines = LastLines();

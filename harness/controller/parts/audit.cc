@@ -12,7 +12,7 @@ namespace cleave {
 
 void SetUpAudit(const LiveRun& run) {
   const Plan& plan = run.plan;
-  if (plan.options.no_audit || !WhyTargetHasNoAudit(plan).empty()) return;
+  if (plan.options.no_audit || !CheckAuditFits(plan)) return;
   TargetOptions options;
   options.flags = WithReleaseFolder(*plan.target, plan.options.target_flags);
   options.interface = plan.workload.interface;

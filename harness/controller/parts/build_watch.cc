@@ -19,12 +19,13 @@
 #include <algorithm>
 #include <chrono>
 #include <ranges>
-#include <sstream>
 
 #include "harness/base/child_mounts.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/read_file.h"
 #include "harness/base/scoped_fd.h"
+#include "harness/base/split.h"
 #include "harness/base/system_files.h"
 #include "harness/base/words.h"
 #include "harness/cluster/view/replaced_files.h"
@@ -66,8 +67,8 @@ bool BelongsToBin(const fs::path& file, const fs::path& bin) {
 
 /// Whether an interpreter looks for its libraries in the folder, as by PYTHONPATH.
 bool SearchesForCodeIn(int pid, const fs::path& folder) {
-  std::istringstream variables(ContentOfFile("/proc/" + std::to_string(pid) + "/environ"));
-  for (std::string variable; std::getline(variables, variable, '\0');) {
+  for (const std::string& variable :
+       SplitAt(ContentOfFile(Format("/proc/{}/environ", pid)), '\0')) {
     const std::string name = variable.substr(0, variable.find('='));
     const bool of_libraries = name.ends_with("PATH") && name != "PATH";
     if (of_libraries && variable.contains(folder.string())) return true;
@@ -153,8 +154,8 @@ class BuildWatch : public RecordPart {
     std::vector<std::string> warnings;
     if (!changed_.empty()) warnings.push_back(changed_);
     if (ChecksBin() && !servers_.empty() && !server_from_bin_ && !refused_) {
-      warnings.push_back("the server does not come from --bin " + bin_.string() + ": it runs " +
-                         Join({servers_.begin(), servers_.end()}));
+      warnings.push_back(Format("the server does not come from --bin {}: it runs {}", bin_.string(),
+                                Join({servers_.begin(), servers_.end()})));
     }
     return warnings;
   }
@@ -281,8 +282,10 @@ class BuildWatch : public RecordPart {
   std::string ChangeWords() {
     constexpr size_t kMostNamed = 3;
     if (const auto lacked = reads_ ? reads_->Lacked() : std::set<std::string>(); !lacked.empty()) {
-      return "the run has opened " + *lacked.begin() + ", which was empty, because the start " +
-             "script has made more files than Cleave keeps. Build before you call Cleave";
+      return Format(
+          "the run has opened {}, which was empty, because the start script has made more files "
+          "than Cleave keeps. Build before you call Cleave",
+          *lacked.begin());
     }
     if (use_.clients_began == 0) return "";
     const auto is_edited_source = [this](const fs::path& file) {
@@ -311,8 +314,9 @@ class BuildWatch : public RecordPart {
     std::vector<std::string> names(changed.begin(), changed.end());
     names.resize(std::min(names.size(), kMostNamed));
     if (changed.size() > kMostNamed)
-      names.push_back(Grouped(changed.size() - kMostNamed) + " more");
-    return Join(names) + (changed.size() == 1 ? " has" : " have") + " changed during the test";
+      names.push_back(Format("{} more", Grouped(changed.size() - kMostNamed)));
+    return Format("{} {} changed during the test", Join(names),
+                  changed.size() == 1 ? "has" : "have");
   }
 
   CodeFiles FilesOfField(const char* field) const {
@@ -364,9 +368,8 @@ class BuildWatch : public RecordPart {
   CodeFiles LookAt(int pid) {
     // The process may execute another program at any moment, so the name and the content must
     // come from one descriptor.
-    const ScopedFd held(
-        open(("/proc/" + std::to_string(pid) + "/exe").c_str(), O_PATH | O_CLOEXEC));
-    const fs::path link = "/proc/self/fd/" + std::to_string(held.get());
+    const ScopedFd held(open((Format("/proc/{}/exe", pid)).c_str(), O_PATH | O_CLOEXEC));
+    const fs::path link = Format("/proc/self/fd/{}", held.get());
     std::error_code gone;
     const fs::path program = read_symlink(link, gone);
     CodeFiles known = from_bin_;
@@ -417,10 +420,11 @@ class BuildWatch : public RecordPart {
     if (!ChecksBin() || server_from_bin_ || !from_bin_.empty() || !folders_[0].complete()) return;
     refused_ = true;
     const Json& start = ListAt(description_, "start");
-    const std::string program = start.empty() ? "" : " It runs " + DumpJson(start[0]) + " now.";
-    throw std::runtime_error("the run uses nothing from --bin " + bin_.string() + "\n  Let " +
-                             (script_ != nullptr ? "the script" : "\"start\"") +
-                             " name a program of that folder, without a path." + program);
+    const std::string program = start.empty() ? "" : Format(" It runs {} now.", DumpJson(start[0]));
+    throw std::runtime_error(
+        Format("the run uses nothing from --bin {}\n"
+               "  Let {} name a program of that folder, without a path.{}",
+               bin_.string(), script_ != nullptr ? "the script" : "\"start\"", program));
   }
 
   const TestSetup& setup_;

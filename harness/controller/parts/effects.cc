@@ -11,6 +11,7 @@
 #include <map>
 
 #include "harness/base/colours.h"
+#include "harness/base/format.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/phases/final/last_phase.h"
 #include "harness/plan/plan_stack.h"
@@ -93,9 +94,10 @@ class Effects : public RunPart, public std::enable_shared_from_this<Effects> {
     };
     const auto worker = std::ranges::find_if(nodes_, has_no_clients);
     throw WorkloadError(
-        "no line of a log has matched the effect " + unmatched->function + ", " +
-        unmatched->pattern->pattern() + ". A logger that buffers must flush after that line. " +
-        EndOfNewestLog(*(worker != nodes_.end() ? worker : nodes_.begin())->second.node));
+        Format("no line of a log has matched the effect {}, {}. A logger that buffers must flush "
+               "after that line. {}",
+               unmatched->function, unmatched->pattern->pattern(),
+               EndOfNewestLog(*(worker != nodes_.end() ? worker : nodes_.begin())->second.node)));
   }
 
   /// Stops reading the logs. The last writes are not in the history, so their effects stay out too.

@@ -30,9 +30,10 @@ std::string WhyFaultIsMissing(const LiveRun& run, const FaultInfo& fault) {
   }
   if (run.remote == nullptr) return "it needs the store's machines (--cluster)";
   const auto refused = plan.way_back.refused.find(fault.name);
-  std::string why = refused != plan.way_back.refused.end() ? refused->second
-                                                           : WhyImpossibleOn(*run.remote, fault);
-  if (why.empty()) why = "it could harm the running store";
+  const std::string why =
+      refused != plan.way_back.refused.end()
+          ? refused->second
+          : CheckPossibleOn(*run.remote, fault).error_or("it could harm the running store");
   return Redact(why.substr(0, why.find('\n')));
 }
 

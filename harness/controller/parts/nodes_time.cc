@@ -2,11 +2,11 @@
 #include "harness/run/faults/nodes_time.h"
 
 #include <deque>
-#include <format>
 #include <fstream>
 #include <ranges>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/cluster/clock/node_clock.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/history/faster_time.h"
@@ -28,12 +28,12 @@ class NodesTimePart : public RunPart,
   explicit NodesTimePart(const LiveRun& run)
       : io_(run.io), setup_(run.setup), cluster_(run.nemesis.context().cluster) {
     if (!HasFasterTime(run.plan)) {
-      const std::string why = WhyNoFasterTime(run.plan);
-      obstacle_ = why.empty() ? "this machine lacks the clocks of nodes" : why;
+      obstacle_ = CheckFasterTime(run.plan).error_or("this machine lacks the clocks of nodes");
       return;
     }
     for (const auto& node : cluster_.nodes()) {
-      of_nodes_[node->name()] = Open(node->log_directory() / "clock", "on " + node->name());
+      of_nodes_[node->name()] =
+          Open(node->log_directory() / "clock", Format("on {}", node->name()));
       Open(ClientClockIn(canonical(HomeOfNodes(*node)), node->name()), "of the clients");
     }
   }
@@ -90,10 +90,11 @@ class NodesTimePart : public RunPart,
       for (const ProcessState& process : node->Processes()) {
         const bool ended = process.state == 'Z' || process.state == 'X';
         if (ended || of_nodes_.at(node->name())->IsSeenBy(process.pid)) continue;
-        unreached.insert(std::format("{} on {}", ProgramOf(process), node->name()));
+        unreached.insert(Format("{} on {}", ProgramOf(process), node->name()));
       }
     }
-    obstacle_ = unreached.empty() ? "" : "faster time does not reach " + *unreached.begin();
+    obstacle_ =
+        unreached.empty() ? "" : Format("faster time does not reach {}", *unreached.begin());
     return unreached.empty();
   }
 
@@ -127,7 +128,7 @@ class NodesTimePart : public RunPart,
     const int64_t lead = report.readings.front().lead;
     (*measured)[node.name()] = lead / kMillisecond;
     if (lead < before - kMillisecond || lead > Lead() + kMillisecond) {
-      wrong_.insert("a new program on " + node.name());
+      wrong_.insert(Format("a new program on {}", node.name()));
     }
   }
 

@@ -3,9 +3,9 @@
 #include <sys/mman.h>
 
 #include <algorithm>
-#include <format>
 
 #include "checkers/promise.h"
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/phases/write_record.h"
@@ -33,9 +33,10 @@ VerdictSoFar VerdictOfPrefix(const History& history, const CheckResult& result) 
   const Anomaly& first = *std::ranges::min_element(result.anomalies, {}, proven_at);
   const Position event = std::min(proven_at(first), history.event_count() - 1);
   const std::string key =
-      first.key == kNoKey ? ""
-                          : " of key " + history.values().ToShortText(history.keys()[first.key]);
-  return {.violation = std::format("{}{} at event {}", first.name, key, event),
+      first.key == kNoKey
+          ? ""
+          : Format(" of key {}", history.values().ToShortText(history.keys()[first.key]));
+  return {.violation = Format("{}{} at event {}", first.name, key, event),
           .early = {first.name, event}};
 }
 

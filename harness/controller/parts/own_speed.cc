@@ -4,6 +4,7 @@
 #include <cmath>
 #include <fstream>
 
+#include "harness/base/format.h"
 #include "harness/base/version.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/parts/record_part.h"
@@ -54,16 +55,17 @@ std::string NoteOnRate(const ClientsPace& pace, double rate, bool optimised) {
   if (pace.seconds == 0 || pace.busy_seconds < kAlmostAll * pace.seconds) return "";
   const double reached = static_cast<double>(pace.operations) / pace.seconds;
   if (rate == 0 ? optimised : reached >= kAlmostAll * rate) return "";
-  return "Cleave itself was too slow for --rate " + std::to_string(std::llround(rate)) +
-         ": it was never idle, and sent " + Grouped(std::llround(reached)) +
-         " operations a second. The latencies include its own delay." +
-         (optimised ? "" : std::string(" ") + kHowToOptimise);
+  return Format(
+      "Cleave itself was too slow for --rate {}: it was never idle, and sent {} operations a "
+      "second. The latencies include its own delay.{}",
+      std::llround(rate), Grouped(std::llround(reached)),
+      optimised ? "" : Format(" {}", kHowToOptimise));
 }
 
 std::string NoteOnSlowCheck(Verdict verdict, std::chrono::nanoseconds took,
                             std::chrono::nanoseconds limit, bool optimised) {
   if (optimised || verdict != Verdict::kUnknown || limit.count() == 0 || took < limit) return "";
-  return std::string("The check has used up its time. ") + kHowToOptimise;
+  return Format("The check has used up its time. {}", kHowToOptimise);
 }
 
 void SetUpOwnSpeed(const LiveRun& run) {

@@ -4,6 +4,7 @@
 // The verdict comes from test.json, which gets the options of the setup.
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/controller/parts/parts.h"
@@ -19,7 +20,7 @@ std::string FitWorkload(const Plan& plan, TestSetup* setup) {
   const std::string &weaker = traits.weaker_promise, &planned = plan.options.consistency;
   if (functions.empty() && weaker.empty()) return "";
   std::string note;
-  if (!weaker.empty() && !planned.empty()) note = "the run is still checked as " + planned;
+  if (!weaker.empty() && !planned.empty()) note = Format("the run is still checked as {}", planned);
   // The program of a user's workload runs already, so its functions cannot be taken away.
   if (plan.workload.file) return note;
   const auto target = std::make_shared<TargetInfo>(*plan.target);
@@ -32,8 +33,8 @@ std::string FitWorkload(const Plan& plan, TestSetup* setup) {
   if (weakens) options.consistency = weaker;
   const Workload workload = FindWorkloadSource(target, options.workload).make(options);
   if (!Offers(*target, workload)) {
-    throw std::runtime_error("workload " + options.workload + " cannot do without " +
-                             Join(functions) + ", which the server refuses");
+    throw std::runtime_error(Format("workload {} cannot do without {}, which the server refuses",
+                                    options.workload, Join(functions)));
   }
   const std::string advice = "If the store promises more at that level, say so in \"promises\"";
   try {
@@ -42,9 +43,9 @@ std::string FitWorkload(const Plan& plan, TestSetup* setup) {
     throw std::runtime_error(error.what() + ("\n  " + advice));
   }
   setup->workload = workload;
-  if (!weakens) return note.empty() ? "" : note + ", as you have asked";
-  return "the run is checked as " + setup->options.consistency + ", not as " + planned + ". " +
-         advice;
+  if (!weakens) return note.empty() ? "" : Format("{}, as you have asked", note);
+  return Format("the run is checked as {}, not as {}. {}", setup->options.consistency, planned,
+                advice);
 }
 
 class RefusalsPart : public RunPart {

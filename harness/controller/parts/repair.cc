@@ -1,5 +1,6 @@
 // Runs the target's "repair" on each replica, between the last healing and the final reads. It
 // compares the replicas before and afterwards, by their dumps or else by reads.
+#include "harness/base/format.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/controller/phases/audit/replicas.h"
 #include "harness/controller/phases/final/last_phase.h"
@@ -47,7 +48,7 @@ class RepairPart : public RunPart {
  private:
   /// Returns why it has failed. A node that has just started may not know its peers yet.
   asio::awaitable<std::string> Repair(const Node& node, const RecoveryPhase& recovery) {
-    waits_for_ = "the repair of " + node.name();
+    waits_for_ = Format("the repair of {}", node.name());
     const DescribedStore& store = *setup_.target.described_store();
     const std::chrono::milliseconds limit(recovery.limit / kMillisecond);
     for (const auto end = std::chrono::steady_clock::now() + limit;;) {
@@ -55,7 +56,7 @@ class RepairPart : public RunPart {
           co_await store.Ask(store.file().action_commands.at("repair"), node, limit);
       if (answer.yes()) co_return "";
       if (*recovery.give_up || std::chrono::steady_clock::now() > end) {
-        co_return waits_for_ + " " + Redact(answer.Words());
+        co_return Format("{} {}", waits_for_, Redact(answer.Words()));
       }
       co_await Sleep(std::chrono::seconds(1));
     }

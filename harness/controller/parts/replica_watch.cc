@@ -3,6 +3,7 @@
 // into a file of their own, because they change with every write.
 #include <fstream>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/record/logins/secrets.h"
@@ -290,8 +291,9 @@ class ReplicaWatch : public RunPart, public std::enable_shared_from_this<Replica
     file_.flush();
     if (std::exchange(violated_, true)) return;
     const std::string& text = anomaly.explanation;
-    setup_.mark(kViolationMark, {{"what", anomaly.name + ": " + text.substr(0, text.find(".\n"))},
-                                 {"anomaly", anomaly.name}});
+    setup_.mark(kViolationMark,
+                {{"what", Format("{}: {}", anomaly.name, text.substr(0, text.find(".\n")))},
+                 {"anomaly", anomaly.name}});
   }
 
   const TestSetup& setup_;

@@ -4,6 +4,7 @@
 #include <future>
 #include <iostream>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/cluster/local_node.h"
 #include "harness/controller/parts/parts.h"
@@ -69,9 +70,10 @@ class KeptScene : public FailureScene {
 
   asio::awaitable<void> Hold(std::string why, const TestOutcome& outcome) override {
     const std::vector<std::string> faults = setup_.nemesis->Active();
-    setup_.directory.log().Write("holds at " + why);
+    setup_.directory.log().Write(Format("holds at {}", why));
     std::cerr << "cleave: holding at " << Redact(why) << "\n  "
-              << (faults.empty() ? "No fault is in force." : "Faults in force: " + Join(faults))
+              << (faults.empty() ? "No fault is in force."
+                                 : Format("Faults in force: {}", Join(faults)))
               << "\n";
     const HeldCluster held = {plan_, outside_, setup_.cluster, setup_.target,
                               setup_.directory.path()};
@@ -84,7 +86,7 @@ class KeptScene : public FailureScene {
   /// A thread makes the copy while the nodes are down. Its processor time and the waits for it may
   /// take only a share of the run's time, because a valid run has no use for copies.
   Evidence SaveAfterPowerLoss(const std::vector<Node*>& nodes) {
-    const std::string name = "power-loss-" + std::to_string(++power_losses_);
+    const std::string name = Format("power-loss-{}", ++power_losses_);
     // After a failure, it would displace the copies that show the cause.
     if (failed_ || !CollectCopy(0ms) || TimeForCopies() <= 0ms) return Evidence::object();
     abandoned_ = false;
@@ -100,7 +102,7 @@ class KeptScene : public FailureScene {
       timespec used = {};
       clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
       spent_ += used.tv_sec * kSecond + used.tv_nsec;
-      return name + (why.empty() ? " is saved" : " is not saved: " + why);
+      return name + (why.empty() ? " is saved" : Format(" is not saved: {}", why));
     });
     return {{"copy", name}};
   }
@@ -174,8 +176,9 @@ class KeptScene : public FailureScene {
       why = error.what();
     }
     for (Node* node : paused) node->Resume();
-    setup_.directory.log().Write(why.empty() ? "saved the data" : "data not saved: " + why);
-    if (!why.empty()) setup_.options.warnings.push_back("the data was not saved: " + why);
+    setup_.directory.log().Write(why.empty() ? "saved the data"
+                                             : Format("data not saved: {}", why));
+    if (!why.empty()) setup_.options.warnings.push_back(Format("the data was not saved: {}", why));
   }
 
   std::string JudgeSoFar(RecordedRun run, const TestOutcome& outcome, RunPhase phase) const {
@@ -186,9 +189,9 @@ class KeptScene : public FailureScene {
     if (!Holds()) options.timeout = 1s;
     for (const CheckResult& result : Judge(run, JudgesOf(run, options)).results) {
       if (result.verdict != Verdict::kInvalid) continue;
-      return "a violation: " + (result.anomalies.empty()
-                                    ? result.reason
-                                    : WhatHappened(result.anomalies.front().explanation));
+      return Format("a violation: {}", result.anomalies.empty()
+                                           ? result.reason
+                                           : WhatHappened(result.anomalies.front().explanation));
     }
     return "";
   }

@@ -10,7 +10,7 @@
 namespace cleave {
 
 void SetUpSlowStore(const LiveRun& run) {
-  if (!run.plan.ends_if_slow || !WhyNoFasterTime(run.plan).empty()) return;
+  if (!run.plan.ends_if_slow || !CheckFasterTime(run.plan)) return;
   const auto look = [&run, done = false](const Event&) mutable {
     const StoreTimeouts& timeouts = run.nemesis.context().timeouts;
     constexpr int64_t kSlowerThanAnyBusyMachine = 8 * kSecond;

@@ -1,5 +1,5 @@
-// Starts a server again that has exited as its target file declares, as a service manager would.
-// Otherwise the rest of the run would test a cluster without it.
+// Starts a server again, as a service manager would, if it has exited as its target file declares,
+// or of an EINTR that Cleave has caused. Otherwise the run would go on without it.
 #include "harness/base/json_at.h"
 #include "harness/controller/parts/parts.h"
 #include "harness/history/run_course.h"
@@ -24,7 +24,10 @@ class Supervisor : public RunPart, public std::enable_shared_from_this<Superviso
   }
 
   void TakeMark(const Event& event) override {
-    if (event.f != kServerExitMark || At(event.value, "cause") != "design") return;
+    if (event.f != kServerExitMark) return;
+    const std::string cause = TextAt(event.value, "cause");
+    const bool declared = cause == "design" && run_.setup.target.described_store() != nullptr;
+    if (!declared && cause != "interrupted") return;
     Node& node = FindNode(run_.setup.cluster, TextAt(event.value, "node"));
     if (supervises_)
       Spawn(run_.io.get_executor(), "the restart of a server", Restart(shared_from_this(), &node));
@@ -70,7 +73,7 @@ class Supervisor : public RunPart, public std::enable_shared_from_this<Superviso
 
 void SetUpSupervisor(const LiveRun& run) {
   // A store that was running before has its own service manager.
-  if (run.plan.options.running || run.setup.target.described_store() == nullptr) return;
+  if (run.plan.options.running) return;
   run.setup.parts.push_back(std::make_shared<Supervisor>(run));
 }
 

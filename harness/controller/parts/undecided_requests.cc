@@ -1,5 +1,6 @@
 // Repeats each request with "retry" whose outcome is still unknown at the end, as its caller would.
 // The history has no operation for that, because the request may take effect at any time anyway.
+#include "harness/base/format.h"
 #include "harness/controller/parts/work_watch.h"
 #include "harness/controller/phases/final/last_phase.h"
 #include "harness/history/verdict_words.h"
@@ -33,7 +34,7 @@ class UndecidedRequests : public RunPart {
     WaitClock::Wait wait = {.since = began, .progress = began, .patience = patience};
     for (WaitClock::Ending ending = WaitClock::kNotYet;
          clients->Undecided() > 0 && !*last.recovery.give_up;) {
-      waits_for_ = "the end of " + CountOf(clients->Undecided(), "request");
+      waits_for_ = Format("the end of {}", CountOf(clients->Undecided(), "request"));
       const std::string answer = co_await clients->RepeatOne(shows);
       const int64_t now = last.runner.Now();
       if (answer.empty()) {

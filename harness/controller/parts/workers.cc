@@ -4,6 +4,7 @@
 #include <ranges>
 
 #include "checkers/promise.h"
+#include "harness/base/format.h"
 #include "harness/controller/parts/work_watch.h"
 #include "harness/controller/phases/final/last_phase.h"
 #include "harness/history/run_course.h"
@@ -154,8 +155,9 @@ class Workers : public RunPart {
         co_return ending == WaitClock::kOver;
       }
       if (now - began > kMostRounds * std::max(patience, 60 * kSecond)) break;
-      waits_for_ = waiting.empty() ? "a job that may come again"
-                                   : "the workers to run " + CountOf(waiting.size(), "job");
+      waits_for_ = waiting.empty()
+                       ? "a job that may come again"
+                       : Format("the workers to run {}", CountOf(waiting.size(), "job"));
       co_await RestartEnded(last.recovery, now);
       co_await Sleep(kBetweenLooks);
     }

@@ -1,6 +1,7 @@
 // See phase_clock.h.
 #include "harness/controller/phases/phase_clock.h"
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/test.h"
@@ -41,7 +42,7 @@ std::string PhaseClock::WaitsFor(const RunParts& parts) const {
     if (std::string what = part->WaitsFor(); !what.empty()) return what;
   }
   if (phase_ == RunPhase::kHeal && setup_.nemesis != nullptr && !setup_.nemesis->Active().empty()) {
-    return "the end of " + Join(setup_.nemesis->Active());
+    return Format("the end of {}", Join(setup_.nemesis->Active()));
   }
   return phase_ == RunPhase::kFinal ? "answers to the final reads and writes" : "";
 }
@@ -51,16 +52,16 @@ std::string PhaseClock::Notice(int64_t now, const RunParts& parts) {
   const std::string what = WaitsFor(parts);
   if (what.empty()) return "";
   next_notice_ = 2 * (now - began_);
-  return std::string("phase ") + PhaseName(phase_) + ": still waiting for " + what + ", after " +
-         Duration(now - began_);
+  return Format("phase {}: still waiting for {}, after {}", PhaseName(phase_), what,
+                Duration(now - began_));
 }
 
 std::string PhaseClock::Overdue(int64_t now, const RunParts& parts) {
   if (now < deadline_) return "";
   deadline_ = INT64_MAX;
   const std::string what = WaitsFor(parts);
-  return std::string("the phase ") + PhaseName(phase_) + " did not end within " +
-         Duration(now - began_) + (what.empty() ? "" : "; it waited for " + what);
+  return Format("the phase {} did not end within {}{}", PhaseName(phase_), Duration(now - began_),
+                what.empty() ? "" : Format("; it waited for {}", what));
 }
 
 }  // namespace cleave

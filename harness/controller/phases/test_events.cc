@@ -1,6 +1,7 @@
 // The clients of a test, and who hears of their events.
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/controller/parts/runner_limits.h"
 #include "harness/controller/phases/test_state.h"
@@ -141,7 +142,7 @@ int64_t RunningTest::Mark(const std::string& what, Json value) {
     StopSoon(kMain);  // A restart could cure it.
   }
   if (what != kViolationMark) return event.time;
-  Violated("the first violation: " + event.value.value("what", ""));
+  Violated(Format("the first violation: {}", event.value.value("what", "")));
   StopFor(event.value.value("anomaly", ""));
   return event.time;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ctime>
 
+#include "harness/base/format.h"
 #include "harness/controller/phases/test_state.h"
 #include "harness/history/anomalies.h"
 #include "harness/run/sleep.h"
@@ -41,7 +42,7 @@ asio::awaitable<void> RunningTest::CheckOnline() {
     found =
         co_await setup_.online(journal_.bytes(), std::chrono::milliseconds(timeout / kMillisecond));
   } catch (const std::exception& error) {
-    Log(std::string("not judged during the run: ") + error.what());  // The verdict will say why.
+    Log(Format("not judged during the run: {}", error.what()));  // The verdict will say why.
   }
   checking_ = false;
   // A young history is cheap, and many bugs show at once.
@@ -51,8 +52,8 @@ asio::awaitable<void> RunningTest::CheckOnline() {
   verdict_so_far_ = "INVALID: " + found.early.name;
   outcome_.violation = found.violation;
   outcome_.early = found.early;
-  Log("violation: " + outcome_.violation);
-  Violated("the first violation: " + outcome_.violation);
+  Log(Format("violation: {}", outcome_.violation));
+  Violated(Format("the first violation: {}", outcome_.violation));
   // Only the final reads show whether the data is lost or late, so they must not be skipped.
   StopFor(AnomalyNamed(found.early.name).Has(AnomalyInfo::kLoss) ? "" : found.early.name);
 }

@@ -156,7 +156,7 @@ void RunningTest::TickLater() {
     }
     self->NoticeLoss();
     self->StartCheckIfDue();
-    if (!self->nemesis_works_ && (self->Phase() == kMain || self->AtEnd()))
+    if (!self->nemesis_works_ && self->AtEnd())  // During the faults, the supervisor does it.
       self->crashes_.RestartInterrupted(self->redraw_.get_executor(), self->setup_.cluster);
     if (self->progress_.shown() && !self->held_) self->Draw();
     self->TickLater();

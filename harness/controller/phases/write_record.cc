@@ -40,7 +40,7 @@ void RecordTest(const TestSetup& setup, const TestOutcome& outcome, bool done) {
   // Until the end says otherwise: this process may be killed.
   if (!done) record.interrupted = true;
   record.warnings = setup.options.warnings;
-  record.warnings.insert(record.warnings.end(), outcome.warnings.begin(), outcome.warnings.end());
+  record.warnings.append_range(outcome.warnings);
   HideSecretsOfRun(setup.directory.path(), &record);
   Json json = ToJson(record);
   for (const auto& part : setup.parts) {

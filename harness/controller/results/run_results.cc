@@ -5,6 +5,7 @@
 #include <functional>
 
 #include "checkers/run/creates.h"
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/base/write_file.h"
 #include "harness/controller/results/untried_roles.h"
@@ -28,9 +29,9 @@ std::string OptionForReplicas(const TargetInfo& target) {
   for (const TargetFlag& flag : target.flags) {
     const auto several = std::ranges::find_if(flag.nodes, [](int nodes) { return nodes > 1; });
     if (several == flag.nodes.end()) continue;
-    return "--" + flag.name + " " + flag.values.at(several - flag.nodes.begin());
+    return Format("--{} {}", flag.name, flag.values.at(several - flag.nodes.begin()));
   }
-  return target.nodes == 1 ? "" : "--nodes " + std::to_string(target.nodes > 1 ? target.nodes : 3);
+  return target.nodes == 1 ? "" : Format("--nodes {}", target.nodes > 1 ? target.nodes : 3);
 }
 
 void AddUntriedWorkloads(const TargetInfo& target, const TestOptions& options,
@@ -49,14 +50,14 @@ void AddUntriedWorkloads(const TargetInfo& target, const TestOptions& options,
     if (!Offers(target, workload)) continue;
     const bool transacts = std::ranges::contains(workload.functions, history.FunctionName(kTxn));
     if (lacks_transactions && transacts) {
-      untried->push_back("transactions (--workload " + info.name + ")");
+      untried->push_back(Format("transactions (--workload {})", info.name));
       lacks_transactions = false;
     } else {
       ++others;
     }
   }
   if (others == 0) return;
-  untried->push_back(CountOf(others, "other workload") + " (see cleave list workloads)");
+  untried->push_back(Format("{} (see cleave list workloads)", CountOf(others, "other workload")));
 }
 
 }  // namespace
@@ -66,7 +67,7 @@ std::vector<std::string> UntriedByRun(const TargetInfo* target, const TestOption
   std::vector<std::string> untried;
   if (target != nullptr && options.nodes == 1 && IsLocal(options)) {
     const std::string option = OptionForReplicas(*target);
-    if (!option.empty()) untried.push_back("replicas (" + option + ")");
+    if (!option.empty()) untried.push_back(Format("replicas ({})", option));
   }
   if (target != nullptr)
     std::ranges::move(UntriedRoles(*target, options, history), std::back_inserter(untried));
@@ -81,7 +82,7 @@ std::vector<std::string> UntriedByRun(const TargetInfo* target, const TestOption
     AddUntriedWorkloads(*target, options, history, &untried);
   const std::vector<std::string> faults = UntriedFaults(options, history);
   if (!faults.empty())
-    untried.push_back("the faults " + Join(faults) + " (see cleave list faults for more)");
+    untried.push_back(Format("the faults {} (see cleave list faults for more)", Join(faults)));
   return untried;
 }
 

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/history/run_course.h"
 #include "harness/record/request/run_place.h"
@@ -23,7 +24,7 @@ void AddCutLinks(const FaultSpan& fault, RoleOfNode& role_of, std::set<std::stri
     for (const Json& far : groups) {
       for (const Json& from : &near == &far ? Json::array() : near) {
         for (const Json& to : far)
-          had_turn->insert(role_of[PlainText(from)] + "/" + role_of[PlainText(to)]);
+          had_turn->insert(Format("{}/{}", role_of[PlainText(from)], role_of[PlainText(to)]));
       }
     }
   }
@@ -36,7 +37,7 @@ std::vector<std::string> UntriedRoles(const TargetInfo& target, const TestOption
   if (target.roles.size() < 2 || OnlyConnects(options)) return {};
   const std::vector<NodeRole> roles = RolesOfNodes(target.roles, options.nodes);
   RoleOfNode role_of;
-  for (size_t i = 0; i < roles.size(); ++i) role_of["n" + std::to_string(i + 1)] = roles[i].name;
+  for (size_t i = 0; i < roles.size(); ++i) role_of[Format("n{}", i + 1)] = roles[i].name;
   std::set<std::string> had_turn;
   for (const FaultSpan& fault : history.course().faults) {
     const FaultInfo* const row = FindFault(fault.fault);
@@ -54,14 +55,14 @@ std::vector<std::string> UntriedRoles(const TargetInfo& target, const TestOption
   std::vector<std::string> untried;
   for (const NodeRole& role : target.roles) {
     if (!had_turn.insert(role.name).second) continue;
-    untried.push_back("a failure of " + role.name + " alone (--nemesis kill:" + role.name + ")");
+    untried.push_back(Format("a failure of {} alone (--nemesis kill:{})", role.name, role.name));
   }
   for (const auto& [role, other] : LinksOfStack(target.stack)) {
     const std::string link = NameOfLink(*role, *other);
     if (had_turn.contains(link)) continue;
-    untried.push_back(
-        std::string("the link from ").append(role->name).append(" to ").append(other->name) +
-        " (--nemesis partition:" + link + ")");
+    untried.push_back(Format(
+        "{} (--nemesis partition:{})",
+        std::string("the link from ").append(role->name).append(" to ").append(other->name), link));
   }
   return untried;
 }

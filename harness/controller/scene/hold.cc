@@ -12,6 +12,7 @@
 #include <iostream>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/base/write_file.h"
 #include "harness/cluster/local_node.h"
@@ -44,7 +45,7 @@ std::string LastWordInProc(const fs::path& file, std::string_view name) {
 /// The node's first process that is no shell, under its number on the node; "" if there is none.
 std::string ServerPidOn(const Node& node) {
   for (const ProcessState& process : node.Processes()) {
-    const fs::path proc = "/proc/" + std::to_string(process.pid);
+    const fs::path proc = Format("/proc/{}", process.pid);
     std::error_code gone;
     const std::string program = fs::read_symlink(proc / "exe", gone).filename();
     if (gone || program == "sh" || program == "dash" || program == "bash") continue;
@@ -76,12 +77,12 @@ std::string EnterScript(const HeldCluster& held) {
     const pid_t init = static_cast<const LocalNode&>(*node).Init(),
                 pid = init > 0 ? init : getpid();
     std::error_code gone;
-    const fs::path space = fs::read_symlink("/proc/" + std::to_string(pid) + "/ns/pid", gone);
+    const fs::path space = fs::read_symlink(Format("/proc/{}/ns/pid", pid), gone);
     // Without a server, the shell is outside the view, where the user's folder is the real one.
     const auto view = init > 0 ? ViewRecord::Read(node->log_directory()) : std::nullopt;
     const std::string folder = view ? view->folder : node->data_directory().string();
-    script += "  " + node->name() + ") pid=" + held.outside.PidOf(pid) + " space='" +
-              space.string() + "' data=" + CommandLine({folder});
+    script += Format("  {}) pid={} space='{}' data={}", node->name(), held.outside.PidOf(pid),
+                     space.string(), CommandLine({folder}));
     // The clients share these two with the machine, so only root could enter them.
     script += init > 0 ? " own='-u -i';;\n" : " own=;;\n";
   }
@@ -98,13 +99,13 @@ exec nsenter -t "$pid" -m -n -p $own )sh" +
 }
 
 std::string CommandsOfNode(const HeldCluster& held, const Node& node, const fs::path& enter) {
-  std::string text = "  " + node.name() + " (" + node.address() + ")";
+  std::string text = Format("  {} ({})", node.name(), node.address());
   if (!enter.empty()) {
     text += node.Paused() ? " is paused" : node.Running() ? " runs" : " is down";
   }
   const auto add = [&](const char* label, std::vector<std::string> words) {
     if (!enter.empty()) words.insert(words.begin(), {enter, node.name()});
-    text += std::string("\n    ") + label + Redact(CommandLine(words));
+    text += Format("\n    {}{}", label, Redact(CommandLine(words)));
   };
   if (!enter.empty()) add("shell:    ", {});
   if (const auto console = ConsoleOf(held, node); !console.empty()) add("client:   ", console);
@@ -120,8 +121,7 @@ Outside::Outside()
 
 std::string Outside::PidOf(pid_t pid) const {
   const ScopedFd process(static_cast<int>(syscall(SYS_pidfd_open, pid, 0)));
-  return LastWordInProc("/proc/self/fd/" + std::to_string(proc_.get()) + "/self/fdinfo/" +
-                            std::to_string(process.get()),
+  return LastWordInProc(Format("/proc/self/fd/{}/self/fdinfo/{}", proc_.get(), process.get()),
                         "Pid:");
 }
 
@@ -132,7 +132,7 @@ bool Outside::Entered() const {
   pollfd input = {STDIN_FILENO, POLLIN, 0};
   if (poll(&input, 1, 0) <= 0) return false;
   if (isatty(STDIN_FILENO) == 0) return true;
-  std::ifstream stat("/proc/self/fd/" + std::to_string(proc_.get()) + "/self/stat");
+  std::ifstream stat(Format("/proc/self/fd/{}/self/stat", proc_.get()));
   std::string skipped;
   pid_t foreground = -1;
   std::getline(stat, skipped, ')');
@@ -160,8 +160,8 @@ asio::awaitable<void> HoldCluster(const HeldCluster& held, std::function<bool()>
   auto end = Time::time_point::max();
   if (MayDisturbOthers(options)) {
     end = Time::now() + kLongestSharedHold;
-    text += "  The hold ends by itself after " + std::to_string(kLongestSharedHold.count()) +
-            " minutes, and heals the faults.\n";
+    text += Format("  The hold ends by itself after {} minutes, and heals the faults.\n",
+                   kLongestSharedHold.count());
   }
   if (isatty(STDIN_FILENO) != 0) held.outside.Entered();  // What was typed before is no answer.
   std::cerr << text << "Use these commands in another terminal. Press Enter or Ctrl-C here to "

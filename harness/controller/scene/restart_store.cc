@@ -8,6 +8,7 @@
 #include <iostream>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/cluster/local_cluster.h"
 #include "harness/cluster/local_node.h"
 #include "harness/cluster/processes/private_namespaces.h"
@@ -45,7 +46,7 @@ void RestoreDisk(LocalNode& node, const fs::path& data, const fs::path& run) {
     for (const auto& [from, to] : {std::pair(then->home, now.home), {then->folder, now.folder}}) {
       if (!fs::exists(StoredAt(data, from))) continue;
       if (!LiesIn(weakly_canonical(StoredAt(disk, to)), canonical(disk).native())) {
-        throw std::runtime_error("a link in the saved data leads out of it at " + to);
+        throw std::runtime_error(Format("a link in the saved data leads out of it at {}", to));
       }
       fs::remove_all(StoredAt(disk, to));
       CopyData({StoredAt(data, from)}, StoredAt(disk, to));

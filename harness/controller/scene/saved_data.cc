@@ -7,6 +7,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/base/sparse_copy.h"
 #include "harness/base/write_file.h"
@@ -82,7 +83,8 @@ std::string SavedData::Save(const std::string& name,
     uint64_t most = 0, bytes = 0;
     for (const auto& [node, source] : nodes) most += CopyData(source);
     if (most > limit_) {
-      return "the data takes " + Mebibytes(most) + ", and --save-data allows " + Mebibytes(limit_);
+      return Format("the data takes {}, and --save-data allows {}", Mebibytes(most),
+                    Mebibytes(limit_));
     }
     if (most > RoomForEvidence(folder_.parent_path())) return "the disk of the data is too full";
     MakeRoom(most);

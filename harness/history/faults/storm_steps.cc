@@ -5,6 +5,7 @@
 #include <array>
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/history/run_course.h"
 
@@ -19,13 +20,14 @@ StormStep CrashInStorm(const Json& value) {
   const bool power = At(value, "power") == true;
   const std::string node = TextAt(value, "node");
   const std::string what = TextAt(value, "text", node + (power ? " lost power" : " was killed"));
-  return {power ? StormStep::kPowerLoss : StormStep::kKill, {node}, what + ", and restarted."};
+  return {
+      power ? StormStep::kPowerLoss : StormStep::kKill, {node}, Format("{}, and restarted.", what)};
 }
 
 }  // namespace
 
 std::string StormStep::Words() const {
-  return round == 0 ? text : "Round " + std::to_string(round) + ": " + text;
+  return round == 0 ? text : Format("Round {}: {}", round, text);
 }
 
 Json StormStep::ToJson() const {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/history/reading/text_source.h"
 
@@ -47,7 +48,7 @@ std::optional<std::string> PlainLogLine(std::string_view json) {
     return entry.contains(name) && entry[name].is_string() ? entry[name].get<std::string>() : "";
   };
   const std::string message = text("message");
-  return text("logger_name") + " - " + message.substr(0, message.find('\n'));
+  return Format("{} - {}", text("logger_name"), message.substr(0, message.find('\n')));
 }
 
 bool BeginsJepsenTest(std::string_view line) {
@@ -82,8 +83,8 @@ std::optional<std::string> JepsenTextParser::Parse(std::string_view text, RawEve
   const bool nemesis = process == ":nemesis";
   std::string_view value = nemesis ? "nil" : CutForm(&text);
   if (f.empty() || value.empty()) {
-    return "an event is PROCESS :TYPE :F VALUE, with the value in EDN; this one " +
-           (text.empty() ? "ends too early" : "has \"" + Excerpt(text) + "\"");
+    return Format("an event is PROCESS :TYPE :F VALUE, with the value in EDN; this one {}",
+                  text.empty() ? "ends too early" : Format("has \"{}\"", Excerpt(text)));
   }
   // Old tests put the error in place of the value.
   if ((type == ":fail" || type == ":info") && value == ":timed-out") {

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 namespace {
 
@@ -35,7 +37,7 @@ std::string FractionText(const Decimal& number) {
            std::to_string(point - 1);
   }
   if (point <= 0) return sign + "0." + zeros(-point) + digits;
-  if (point >= size) return sign + digits + zeros(point - size) + ".0";
+  if (point >= size) return Format("{}{}{}.0", sign, digits, zeros(point - size));
   const auto whole = static_cast<size_t>(point);
   return sign + digits.substr(0, whole) + "." + digits.substr(whole);
 }

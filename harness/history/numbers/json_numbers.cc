@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "harness/base/format.h"
 #include "harness/history/numbers/decimal.h"
 
 namespace cleave {
@@ -37,7 +38,7 @@ WithoutLongNumbers TakeOutLongNumbers(std::string_view json) {
     const std::string_view token = json.substr(0, size);
     json.remove_prefix(token.size());
     if (token.size() > 1 && IsLongJsonNumber(token)) {
-      out.text += std::to_string(out.literals.size()) + ".0";
+      out.text += Format("{}.0", out.literals.size());
       out.literals.push_back(token);
     } else {
       out.text += token;

@@ -4,6 +4,7 @@
 #include <zstd.h>
 #include <zstd_errors.h>
 
+#include "harness/base/format.h"
 #include "harness/base/user_text.h"
 #include "harness/history/reader.h"
 
@@ -45,7 +46,7 @@ class ZstdDecoder {
 
  private:
   [[noreturn]] void Refuse(const char* why) const {
-    throw HistoryError(name_ + ": the packed file is damaged: " + why);
+    throw HistoryError(Format("{}: the packed file is damaged: {}", name_, why));
   }
 
   TextSource packed_;

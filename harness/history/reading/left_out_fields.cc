@@ -5,6 +5,7 @@
 #include <numeric>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/history/reading/consumer_fields.h"
 #include "harness/history/reading/event_fields.h"
 #include "harness/history/reading/history_editor.h"
@@ -143,8 +144,8 @@ void AddFieldGuess(ReaderGuess guess, std::function<void(History*)> edit, Reader
 void DoubtField(const std::string& name, RecordRole role, const FieldLooks& looks,
                 ReaderGuesses* guesses) {
   const auto doubt = [&](const std::string& what, const std::string& option) {
-    return "the field \"" + name + "\" was left out, and may be " + what + ": give " + option +
-           ", or --columns ignore=" + name;
+    return Format("the field \"{}\" was left out, and may be {}: give {}, or --columns ignore={}",
+                  name, what, option, name);
   };
   const bool result = role == RecordRole::kOutput || name == "ret" || name == "return";
   if ((result || role == RecordRole::kOk || role == RecordRole::kStatus) && looks.DeniesSuccess()) {
@@ -156,7 +157,7 @@ void DoubtField(const std::string& name, RecordRole role, const FieldLooks& look
     const auto edit = [found = std::move(found)](History* other) {
       HistoryEditor(other).SetValues(ByProcess(*other), found.call, found.ret);
     };
-    AddFieldGuess({doubt("the value", "--value-field " + name)}, edit, guesses);
+    AddFieldGuess({doubt("the value", Format("--value-field {}", name))}, edit, guesses);
   }
   if (const size_t keys = looks.Keys()) {
     // A field that differs in nearly all operations would leave each operation alone.
@@ -165,7 +166,8 @@ void DoubtField(const std::string& name, RecordRole role, const FieldLooks& look
     const auto edit = [cells = looks.column.call](History* other) {
       HistoryEditor(other).SplitKeys(ByProcess(*other), cells);
     };
-    AddFieldGuess({doubt("the key", "--columns key=" + name), doubts_valid}, edit, guesses);
+    AddFieldGuess({doubt("the key", Format("--columns key={}", name)), doubts_valid}, edit,
+                  guesses);
   }
 }
 
@@ -197,9 +199,10 @@ void LeftOutFields::Finish(std::string_view file, const RecordNames& given, Hist
     };
     if (role != "key" || name == "key" || history->has_origins() || guesses == nullptr) continue;
     if (std::ranges::any_of(cells_, same)) continue;
-    guesses->all.push_back({"--columns key=" + Excerpt(name) +
-                            " has no effect, because no event has a further field of that name: "
-                            "correct the name, or leave the option out"});
+    guesses->all.push_back(
+        {Format("--columns key={} has no effect, because no event has a further field of that "
+                "name: correct the name, or leave the option out",
+                Excerpt(name))});
   }
   if (cells_.empty()) return;
   const std::vector<uint32_t> order = ByProcess(*history);
@@ -217,21 +220,21 @@ void LeftOutFields::Finish(std::string_view file, const RecordNames& given, Hist
     if (usual.named && role == kKey) {
       HistoryEditor(history).SplitKeys(order, column.call);
     } else if (guesses != nullptr) {
-      names += (names.empty() ? "\"" : ", \"") + Excerpt(name) + "\"";
+      names += Format("{}{}\"", names.empty() ? "\"" : ", \"", Excerpt(name));
       DoubtField(Excerpt(name), role, {*history, order, column}, guesses);
       if (NamesInitialValue(name)) guesses->beside.push_back({name, cells.front().second});
     }
   }
   if (!surplus_.empty() && guesses != nullptr) {
     guesses->all.push_back(
-        {"the events have too many unknown fields to judge them all: remove "
-         "those that mean nothing, such as \"" +
-         Excerpt(surplus_) + "\""});
+        {Format("the events have too many unknown fields to judge them all: remove those that mean "
+                "nothing, such as \"{}\"",
+                Excerpt(surplus_))});
   }
   if (names.empty()) return;
   HistoryEditor(history).Warn(
-      std::string(file) + ": left out " + names +
-      "; --columns key=NAME or --value-field NAME can say what a field means");
+      Format("{}: left out {}; --columns key=NAME or --value-field NAME can say what a field means",
+             file, names));
 }
 
 }  // namespace cleave

@@ -5,6 +5,7 @@
 #include <bit>
 #include <stdexcept>
 
+#include "harness/base/format.h"
 #include "harness/history/reader.h"
 #include "harness/history/reading/history_editor.h"
 
@@ -17,10 +18,10 @@ using Rejudge = std::function<Verdict(const std::function<void(HistoryEditor)>& 
 std::string ExampleOfChange(const History& history, const std::vector<uint32_t>& operations) {
   const Operation& op = history.operations()[operations[0]];
   const size_t more = operations.size() - 1;
-  return "event " + std::to_string(op.call) + " invokes " + history.FunctionName(op.function) +
-         " " + history.values().ToShortText(op.input) + ", and event " + std::to_string(op.ret) +
-         " completes it with " + history.values().ToShortText(op.output) +
-         (more == 0 ? "" : "; " + std::to_string(more) + " more like it");
+  return Format("event {} invokes {} {}, and event {} completes it with {}{}", op.call,
+                history.FunctionName(op.function), history.values().ToShortText(op.input), op.ret,
+                history.values().ToShortText(op.output),
+                more == 0 ? "" : Format("; {} more like it", more));
 }
 
 /// The largest step back in time.
@@ -37,8 +38,7 @@ std::string ExampleOfTimes(const History& history) {
     if (times[i] >= times[latest]) latest = i;
     if (times[i] != kNoTime && step(latest, i) > step(from, to)) from = latest, to = i;
   }
-  return "event " + std::to_string(from) + " has time " + std::to_string(times[from]) +
-         ", and event " + std::to_string(to) + " has " + std::to_string(times[to]);
+  return Format("event {} has time {}, and event {} has {}", from, times[from], to, times[to]);
 }
 
 /// A client that reports something else than it was asked to do proves nothing valid. A violation
@@ -56,9 +56,9 @@ std::string DoubtOfUpdates(Verdict verdict, const History& history, const Change
       rejudge([&](HistoryEditor edit) { edit.TrustCompletions(ops); }) == verdict) {
     return "";
   }
-  return "a completion contradicts its invocation: give --trust invocation or --trust completion "
-         "(" +
-         ExampleOfChange(history, ops) + ")";
+  return Format(
+      "a completion contradicts its invocation: give --trust invocation or --trust completion ({})",
+      ExampleOfChange(history, ops));
 }
 
 std::string DoubtOfOrder(Verdict verdict, const History& history, const Rejudge& rejudge) {
@@ -68,9 +68,10 @@ std::string DoubtOfOrder(Verdict verdict, const History& history, const Rejudge&
   if (invalid ? found.early_call : found.early_return) {
     const Verdict by_time = rejudge([](HistoryEditor edit) { edit.OrderByTime(); });
     if (by_time != verdict) {
-      return std::string("the times contradict the order of the lines: the history is ") +
-             VerdictName(verdict) + " with --order lines, and " + VerdictName(by_time) +
-             " with --order time (" + ExampleOfTimes(history) + ")";
+      return Format(
+          "the times contradict the order of the lines: the history is {} with --order lines, and "
+          "{} with --order time ({})",
+          VerdictName(verdict), VerdictName(by_time), ExampleOfTimes(history));
     }
   }
   if (invalid && found.no_invocations &&
@@ -123,12 +124,13 @@ void DoubtNilReads(History* history, ReaderGuesses* guesses) {
   };
   const std::vector<uint32_t> reads = unanswered(*history);
   if (reads.empty()) return;
-  const std::string fact = "a read of nil says nothing, as in Knossos (the first is event " +
-                           std::to_string(history->operations()[reads[0]].ret) + ")";
+  const std::string fact =
+      Format("a read of nil says nothing, as in Knossos (the first is event {})",
+             history->operations()[reads[0]].ret);
   HistoryEditor(history).Warn(fact);
   guesses->all = {
-      {fact + ": give --nil-is-value if the key was absent, otherwise --omitted unknown", true,
-       false, 1}};
+      {Format("{}: give --nil-is-value if the key was absent, otherwise --omitted unknown", fact),
+       true, false, 1}};
   guesses->read_again = [unanswered](const History& first, uint32_t) {
     History other = first;
     HistoryEditor(&other).AnswerNull(unanswered(first));
@@ -153,9 +155,9 @@ OpenQuestions ApplyReading(const Reading& reading, History* history, bool own_mo
     edit.TrustInvocations(open.updates.contradicting);
   } else if (!open.updates.stored.empty()) {
     edit.Warn(
-        "reads return what writes completed with, so that counts as written, as in Knossos; "
-        "--trust invocation says otherwise (" +
-        ExampleOfChange(*history, open.updates.stored) + ")");
+        Format("reads return what writes completed with, so that counts as written, as in Knossos; "
+               "--trust invocation says otherwise ({})",
+               ExampleOfChange(*history, open.updates.stored)));
     edit.TrustCompletions(open.updates.stored);
   }
   if (reading.trust == Reading::Trust::kCompletion)

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "harness/base/format.h"
 #include "harness/history/numbers/decimal.h"
 #include "harness/history/numbers/json_numbers.h"
 #include "harness/history/reading/event_fields.h"
@@ -176,9 +177,9 @@ void ReadRows(CsvRows rows, const std::vector<std::string>& header, RecordTable*
     }
     if (cells.size() > header.size() &&
         !std::all_of(cells.begin() + std::ssize(header), cells.end(), IsEmptyCell)) {
-      collector->Fail(line, "the row has " + std::to_string(cells.size()) + " cells and the " +
-                                "header " + std::to_string(header.size()) +
-                                ": put quotes around a value that contains the delimiter");
+      collector->Fail(line, Format("the row has {} cells and the header {}: put quotes around a "
+                                   "value that contains the delimiter",
+                                   cells.size(), header.size()));
       continue;
     }
     cells.resize(header.size());
@@ -268,13 +269,12 @@ void ReadCsvRecords(TextSource* source, size_t lines, const RecordNames& names,
     rows = CsvRows{text};
     header = WidestSplit(text, &rows->delimiter);
     if (names.columns.empty() || !std::ranges::all_of(names.columns, IsColumnNumber)) {
-      collector->Abort(lines + 1,
-                       "no header names the function and the times of call and return; "
-                       "the file begins with \"" +
-                           Excerpt(FirstLine(text)) +
-                           "\": give "
-                           "--columns f=NAME,call=NAME,return=NAME, or numbers without a header" +
-                           kNeedsTwoTimes);
+      collector->Abort(
+          lines + 1,
+          Format(
+              "no header names the function and the times of call and return; the file begins with "
+              "\"{}\": give --columns f=NAME,call=NAME,return=NAME, or numbers without a header{}",
+              Excerpt(FirstLine(text)), kNeedsTwoTimes));
     }
     for (size_t i = 0; i < header.size(); ++i) header[i] = std::to_string(i + 1);
   }

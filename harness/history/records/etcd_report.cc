@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/history/reading/decoded_text.h"
 #include "harness/history/records/go_json.h"
 #include "harness/history/records/timed_operations.h"
@@ -63,7 +64,7 @@ class EtcdFileReader {
   /// Each response of a watch becomes an operation that takes no time. One without a time comes
   /// after `end`.
   void Watches(const std::string& client, int64_t* end) {
-    for (int n = 1; json_.NextRecord(); ++n) Watch(client + "/watch-" + std::to_string(n), end);
+    for (int n = 1; json_.NextRecord(); ++n) Watch(Format("{}/watch-{}", client, n), end);
   }
 
  private:

@@ -8,6 +8,7 @@
 #include <cmath>
 #include <unordered_map>
 
+#include "harness/base/format.h"
 #include "harness/history/json/json_array.h"
 #include "harness/history/json/json_event.h"
 #include "harness/history/numbers/decimal.h"
@@ -154,15 +155,16 @@ class JsonRecordReader {
       }
       if (HoldsOperations(field.value)) {
         collector_->guesses().all.push_back(
-            {"the field \"" + Excerpt(name) + "\" was left out, and may have more operations: " +
-             "put all operations into one list, or give --columns ignore=" + Excerpt(name)});
+            {Format("the field \"{}\" was left out, and may have more operations: put all "
+                    "operations into one list, or give --columns ignore={}",
+                    Excerpt(name), Excerpt(name))});
       }
       if (!table_.TakeBeside(name, Intern(field.value, RecordRole::kValue), line)) {
         left_out.insert(name);
       }
     }
     if (left_out.empty()) return;
-    collector_->Warn(line, "left out " + QuotedNames(left_out) + " beside the operations");
+    collector_->Warn(line, Format("left out {} beside the operations", QuotedNames(left_out)));
   }
 
   /// The digits of an element that is_double().
@@ -174,7 +176,7 @@ class JsonRecordReader {
   /// Whether --columns names this field, or with `part` a field inside it.
   bool IsNamed(std::string_view name, bool part) const {
     return std::ranges::any_of(given_.columns, [&](const auto& column) {
-      return part ? column.second.starts_with(std::string(name) + ".") : column.second == name;
+      return part ? column.second.starts_with(Format("{}.", name)) : column.second == name;
     });
   }
 
@@ -225,7 +227,7 @@ class JsonRecordReader {
   static bool IsOutput(Element map) {
     std::vector<std::string> names;
     for (const auto part : simdjson::dom::object(map)) {
-      names.push_back("Output." + std::string(part.key));
+      names.push_back(Format("Output.{}", part.key));
     }
     return !HasRole(RecordColumns(names, {}), RecordRole::kUnrecognised);
   }

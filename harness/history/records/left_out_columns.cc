@@ -2,6 +2,7 @@
 // column may be an outcome or a result, a part of the key, or the client.
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/history/numbers/decimal.h"
 #include "harness/history/reading/event_fields.h"
 #include "harness/history/records/record_meaning.h"
@@ -76,10 +77,10 @@ class LeftOutDoubts {
     const std::string name = Excerpt(column.name), key = in_.Column(RecordRole::kKey);
     const std::string others = role == "key" && !key.empty() ? ",key=" + key : "";
     in_.collector->guesses().all.push_back(
-        {"the column \"" + name + "\" was left out, and may change the verdict: give --columns " +
-             role + "=" + name + others +
-             (role == "ROLE" ? " with a role like key, output or ok" : "") +
-             ", or --columns ignore=" + name,
+        {Format("the column \"{}\" was left out, and may change the verdict: give --columns "
+                "{}={}{}{}, or --columns ignore={}",
+                name, role, name, others,
+                role == "ROLE" ? " with a role like key, output or ok" : "", name),
          doubts_valid, true, other_reading});
     return in_.IsOther(other_reading);
   }
@@ -123,7 +124,7 @@ void DoubtLeftOutColumns(RecordReading* reading, RecordOutcomes* outcomes,
   if (names.empty()) return;
   reading->collector->Warn(
       reading->file.records.front().origin.line,
-      "left out " + QuotedNames(names) + "; --columns can say what a column means");
+      Format("left out {}; --columns can say what a column means", QuotedNames(names)));
 }
 
 }  // namespace cleave

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/history/reading/event_fields.h"
 
 namespace cleave {
@@ -12,7 +13,7 @@ namespace {
 bool HasFieldOfResponse(const ValueTable& values, ValueId map) {
   std::vector<std::string> names;
   for (size_t i = 0; i < values.Elements(map).size(); i += 2) {
-    names.push_back("Output." + std::string(values.AsText(values.Elements(map)[i])));
+    names.push_back(Format("Output.{}", values.AsText(values.Elements(map)[i])));
   }
   return names.empty() || std::ranges::any_of(RecordColumns(names, {}), [](const auto& column) {
            return column.role < RecordRole::kIgnored;
@@ -33,8 +34,10 @@ bool RecordAnswers::Answers(const Record& r, FunctionId f) {
 
 bool RecordAnswers::LeaveOutAnswer(RecordGuess kind, const Record& r, Role role, FunctionId f) {
   return !in_.given.trusts_invocations && in_.Guess(kind, r.origin, [&] {
-    return "the model does not use \"" + in_.Column(role) + "\" of a " + in_.Name(f) +
-           ": give --trust invocation if it does not matter, or a model of your own";
+    return Format(
+        "the model does not use \"{}\" of a {}: give --trust invocation if it does not matter, or "
+        "a model of your own",
+        in_.Column(role), in_.Name(f));
   });
 }
 
@@ -70,8 +73,10 @@ void RecordAnswers::Complete(const Record& r, TimedOperation* op) {
       in_.IsZero(r[Role::kError])) {
     const bool other = in_.Guess(RecordGuess::kFlagIsResult, r.origin, [&] {
       const std::string name = in_.Column(Role::kOk);
-      return "\"" + name + "\" is taken for the outcome of a " + in_.Name(f) +
-             ": give --columns output=" + name + " if it is the result, otherwise ok=" + name;
+      return Format(
+          "\"{}\" is taken for the outcome of a {}: give --columns output={} if it is the result, "
+          "otherwise ok={}",
+          name, in_.Name(f), name, name);
     });
     if (!other) return;
     done.type = EventType::kOk;
@@ -102,9 +107,9 @@ void RecordAnswers::OfRead(const Record& r, Status status, TimedOperation* op) {
   if (contradicts || (has_argument && !in_.structs && !absent && !r.Has(role))) {
     in_.Guess(RecordGuess::kLostMeaning, r.origin, [&] {
       const std::string name = in_.Column(contradicts ? Role::kExists : Role::kValue);
-      return "the " + in_.Name(f) + " has a value, and yet it found no key: give --columns " +
-             (contradicts ? "ignore=" + name + " if it returned the value"
-                          : "output=" + name + " if that column has the results");
+      return Format("the {} has a value, and yet it found no key: give --columns {}", in_.Name(f),
+                    contradicts ? Format("ignore={} if it returned the value", name)
+                                : Format("output={} if that column has the results", name));
     });
   } else if (has_argument) {
     in_.NoteUnused(r, Role::kValue, f);
@@ -117,14 +122,17 @@ void RecordAnswers::OfRead(const Record& r, Status status, TimedOperation* op) {
   if (in_.given.omitted != RecordNames::Omitted::kUnsaid) return;
   if (done.value == kNull && r.Has(Role::kExists)) {
     in_.Guess(RecordGuess::kLostAnswer, r.origin, [&] {
-      return "the " + in_.Name(f) + " found its key and has no value, which counts as absent: " +
-             "give --omitted zero if zero need not be told from an absent key";
+      return Format(
+          "the {} found its key and has no value, which counts as absent: give --omitted zero if "
+          "zero need not be told from an absent key",
+          in_.Name(f));
     });
   }
   if (!outcomes_.reads_null()) return;
   const auto words = [&] {
-    return "the " + in_.Name(f) + " has no \"" + in_.Column(role) +
-           "\": give --omitted zero if it found no key, otherwise --omitted unknown";
+    return Format(
+        "the {} has no \"{}\": give --omitted zero if it found no key, otherwise --omitted unknown",
+        in_.Name(f), in_.Column(role));
   };
   if (in_.Guess(RecordGuess::kSilentOutcome, r.origin, words)) done.value = kNoValue;
 }
@@ -145,8 +153,10 @@ void RecordAnswers::DoubtResult(const Record& r, TimedOperation* op) {
     if (IsNamedColumn(in_.given, option)) return;
     in_.Guess(asks_map ? RecordGuess::kLostMeaning : RecordGuess::kWrapped, r.origin, [&] {
       const std::string name = in_.Column(role);
-      return "the map in \"" + name + "\" is taken for one value: give --columns " + option + "=" +
-             name + ".FIELD if one of its fields is the value, otherwise " + option + "=" + name;
+      return Format(
+          "the map in \"{}\" is taken for one value: give --columns {}={}.FIELD if one of its "
+          "fields is the value, otherwise {}={}",
+          name, option, name, option, name);
     });
     return;
   }
@@ -157,8 +167,10 @@ void RecordAnswers::DoubtResult(const Record& r, TimedOperation* op) {
   if (!SoundsAbsent(in_.IsText(result) ? in_.values.AsText(result) : in_.Text(result))) return;
   const bool other = in_.Guess(RecordGuess::kAbsentWord, r.origin, [&] {
     const std::string word = Excerpt(in_.Text(result));
-    return "a read returned " + word + ", which nobody wrote: give --outcomes '" + word +
-           "=absent' if it found no key, otherwise '" + word + "=value'";
+    return Format(
+        "a read returned {}, which nobody wrote: give --outcomes '{}=absent' if it found no key, "
+        "otherwise '{}=value'",
+        word, word, word);
   });
   if (other) result = kNull;
 }
@@ -245,9 +257,10 @@ void RecordAnswers::ForModel(const Record& r, Status status, RawEvent* done) {
   } else if (by_exists || habits.answers()) {
     // Go leaves out false, 0 and "" if the field has the tag omitempty.
     const auto words = [&] {
-      return "the " + in_.Name(f) + " has no \"" + in_.Column(role) +
-             "\", so its result is null: give --omitted zero if it is false, 0 or \"\", " +
-             "otherwise --omitted ok or --omitted unknown";
+      return Format(
+          "the {} has no \"{}\", so its result is null: give --omitted zero if it is false, 0 or "
+          "\"\", otherwise --omitted ok or --omitted unknown",
+          in_.Name(f), in_.Column(role));
     };
     switch (in_.given.omitted) {
       case RecordNames::Omitted::kZero:

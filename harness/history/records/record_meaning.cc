@@ -5,6 +5,7 @@
 #include <memory>
 #include <unordered_map>
 
+#include "harness/base/format.h"
 #include "harness/history/reading/event_fields.h"
 #include "harness/history/records/csv_records.h"
 #include "harness/history/records/record_answers.h"
@@ -59,8 +60,11 @@ class RecordMeaning {
                        : code == "false" ? "write"
                                          : nullptr;
     if (name == nullptr) return "";
-    in_.NoteOnce(r.origin, "the function " + code + " is taken for " + name +
-                               ", as in Porcupine's tests; --functions says otherwise");
+    in_.NoteOnce(
+        r.origin,
+        Format(
+            "the function {} is taken for {}, as in Porcupine's tests; --functions says otherwise",
+            code, name));
     guessed_.insert(r[Role::kFunction]);
     return name;
   }
@@ -90,7 +94,8 @@ class RecordMeaning {
                                                                 : "";
     RawEvent event;
     if (name.empty()) {
-      in_.Fail(r, "the function " + Excerpt(code) + " has no name: give --functions 0=get,1=put,…");
+      in_.Fail(
+          r, Format("the function {} has no name: give --functions 0=get,1=put,…", Excerpt(code)));
     } else if (auto problem = SetFunction(name, in_.collector, &event)) {
       in_.Fail(r, *problem);
     } else {
@@ -118,9 +123,9 @@ class RecordMeaning {
       const ValueId old = CellValue(text.substr(0, at), &values_);
       return in_.Pair(old, CellValue(text.substr(at + mark.size()), &values_));
     }
-    in_.Fail(r, "a cas needs the old and the new value, and this one has " +
-                    values_.ToShortText(value) +
-                    ": write [old,new], or give --columns expected=NAME");
+    in_.Fail(r, Format("a cas needs the old and the new value, and this one has {}: write "
+                       "[old,new], or give --columns expected=NAME",
+                       values_.ToShortText(value)));
     return kNull;
   }
 
@@ -152,9 +157,9 @@ class RecordMeaning {
                                       : in_.IsZero(value) && *f != kCas &&
                                             (*f == kAppend || (Answers(r) && in_.structs));
     if (odd && guessed_.erase(r[Role::kFunction]) > 0) {
-      in_.Fail(r,
-               "the values do not fit what the function " + in_.Text(r[Role::kFunction]) +
-                   " is in Porcupine's tests: name the functions, as in --functions 0=put,1=get");
+      in_.Fail(r, Format("the values do not fit what the function {} is in Porcupine's tests: name "
+                         "the functions, as in --functions 0=put,1=get",
+                         in_.Text(r[Role::kFunction])));
     }
   }
 
@@ -189,16 +194,19 @@ class RecordMeaning {
       }
       const bool answer = role == Role::kValue && has_keys_;
       in_.Guess(answer ? RecordGuess::kLostAnswer : RecordGuess::kLostMeaning, r.origin, [&] {
-        return "the model does not use \"" + in_.Column(role) + "\" of a " + in_.Name(f) +
-               ": give --trust invocation if it does not matter, or --functions " + in_.Name(f) +
-               "=cas if it is a condition";
+        return Format(
+            "the model does not use \"{}\" of a {}: give --trust invocation if it does not matter, "
+            "or --functions {}=cas if it is a condition",
+            in_.Column(role), in_.Name(f), in_.Name(f));
       });
     }
     if (has_keys_ && !r.Has(Role::kKey) && in_.OnRegister(f) && !in_.structs &&
         in_.given.omitted == RecordNames::Omitted::kUnsaid) {
       in_.Guess(RecordGuess::kLostMeaning, r.origin, [&] {
-        return "the " + in_.Name(f) + " has no key, unlike other records: give --omitted zero " +
-               "if all such records are about one further key";
+        return Format(
+            "the {} has no key, unlike other records: give --omitted zero if all such records are "
+            "about one further key",
+            in_.Name(f));
       });
     }
   }
@@ -211,9 +219,10 @@ class RecordMeaning {
       for (const LeftOutColumn& column : in_.file.left_out) {
         if (in_.IsZero(column[i]) || (column.numbers_records && in_.Reads(done.function))) continue;
         const std::string name = Excerpt(column.name);
-        return in_.Fail(in_.file.records[i], "no read has a result: if \"" + name +
-                                                 "\" has it, give --columns output=" + name +
-                                                 ", otherwise --columns ignore=" + name);
+        return in_.Fail(in_.file.records[i],
+                        Format("no read has a result: if \"{}\" has it, give --columns output={}, "
+                               "otherwise --columns ignore={}",
+                               name, name, name));
       }
     }
   }

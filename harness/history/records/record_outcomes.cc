@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/history/reading/event_fields.h"
 
 namespace cleave {
@@ -59,7 +60,7 @@ std::optional<bool> RecordOutcomes::Flag(const Record& r, Role role) {
   const std::string text = in_.Text(r[role]);
   if (text == "1" || text == "t" || PlainName(text) == "y") return true;
   if (text == "0" || text == "f" || PlainName(text) == "n") return false;
-  in_.Fail(r, in_.values.ToShortText(r[role]) + " is neither true nor false");
+  in_.Fail(r, Format("{} is neither true nor false", in_.values.ToShortText(r[role])));
   return std::nullopt;
 }
 
@@ -92,8 +93,10 @@ std::optional<RecordStatus> RecordOutcomes::OfResultForModel(const Record& r, Fu
   if (mismatch && in_.given.model_takes_mismatch) return usual;
   const bool other = in_.Guess(RecordGuess::kRefusal, r.origin, [&] {
     const std::string word = Excerpt(in_.Text(r[Role::kOutput]));
-    return "the model gets " + word + " as the result of a " + in_.Name(f) +
-           " that happened: give --outcomes " + word + "=value, or " + word + "=fail";
+    return Format(
+        "the model gets {} as the result of a {} that happened: give --outcomes {}=value, or "
+        "{}=fail",
+        word, in_.Name(f), word, word);
   });
   return other ? std::optional(usual) : std::nullopt;
 }
@@ -148,9 +151,10 @@ RecordStatus RecordOutcomes::OfUnknownError(const Record& r, FunctionId f, Statu
   if (in_.IsBool(error) || SoundsLikeOutage(in_.Text(error))) return status;
   const bool other = in_.Guess(RecordGuess::kErrorAnswers, r.origin, [&] {
     const std::string word = Excerpt(in_.Text(error));
-    return "the error \"" + word + "\" is unknown, so the " + in_.Name(f) +
-           " says nothing: give --outcomes '" + word + "=" + (finds ? "absent" : "mismatch") +
-           "' if it is the store's answer, otherwise '" + word + "=info'";
+    return Format(
+        "the error \"{}\" is unknown, so the {} says nothing: give --outcomes '{}={}' if it is the "
+        "store's answer, otherwise '{}=info'",
+        word, in_.Name(f), word, finds ? "absent" : "mismatch", word);
   });
   return !other ? status : finds ? Status::kAbsent : Status::kMismatch;
 }
@@ -177,9 +181,10 @@ std::optional<RecordStatus> RecordOutcomes::OfFailure(const Record& r, FunctionI
   const bool other = in_.Guess(RecordGuess::kFailure, r.origin, [&] {
     const std::string part = Excerpt(in_.Text(word));
     const char* meaning = status == Status::kFail ? "fail" : "mismatch";
-    return "the " + in_.Name(f) + " with \"" + part + "\" counts as a " + meaning +
-           ": give --outcomes '" + part + "=" + meaning + "' if that is certain, otherwise '" +
-           part + "=info'";
+    return Format(
+        "the {} with \"{}\" counts as a {}: give --outcomes '{}={}' if that is certain, otherwise "
+        "'{}=info'",
+        in_.Name(f), part, meaning, part, meaning, part);
   });
   return other ? Status::kInfo : status;
 }
@@ -209,9 +214,10 @@ RecordStatus RecordOutcomes::OfSilence(const Record& r, FunctionId f, bool said)
     in_.Fail(r, "the cas does not say whether it succeeded: give --columns ok=Output.NAME");
   }
   const auto words = [&] {
-    return "the " + in_.Name(f) +
-           " does not say whether it succeeded: give --omitted zero if a missing field is false, "
-           "otherwise --omitted ok or --omitted unknown";
+    return Format(
+        "the {} does not say whether it succeeded: give --omitted zero if a missing field is "
+        "false, otherwise --omitted ok or --omitted unknown",
+        in_.Name(f));
   };
   if (in_.Asks(f) && habits.flags.yes && !is_false) {
     in_.Guess(RecordGuess::kLostAnswer, r.origin, words);
@@ -237,12 +243,14 @@ RecordStatus RecordOutcomes::OfAnswer(const Record& r, FunctionId f, std::option
   // Where the outputs are outcomes, another text may be an error, like "broken pipe".
   const bool of_outcomes = (in_.Writes(f) && !in_.exact) || (in_.Reads(f) && reads_say_ok_);
   if (!said && of_outcomes && IsUnwrittenText(output)) {
-    in_.Fail(r, "the result " + in_.values.ToShortText(output) + kUnknownOutcome);
+    in_.Fail(r, Format("the result {}{}", in_.values.ToShortText(output), kUnknownOutcome));
   }
   if (!said && f == kCas && !in_.exact && !in_.IsZero(output) && !Named(output) &&
       !in_.values.IsList(output) && !Habit(f).flags.yes) {
-    in_.Fail(r, "the cas returned " + in_.values.ToShortText(output) +
-                    ", which does not say whether it succeeded: write true or false");
+    in_.Fail(
+        r,
+        Format("the cas returned {}, which does not say whether it succeeded: write true or false",
+               in_.values.ToShortText(output)));
   }
   const bool told = Succeeded(r, f).has_value() || (in_.exact && r.Has(Role::kOutput));
   return told ? Status::kOk : OfSilence(r, f, said.has_value());
@@ -265,10 +273,10 @@ RecordStatus RecordOutcomes::OfNo(const Record& r, FunctionId f) {
                      !Habit(f).exists.no;
   if (IsSettled(r[Role::kOk])) return Named(r[Role::kOk]).value_or(Status::kOk);
   const auto words = [&] {
-    return "a " + in_.Name(f) + " that is not ok says nothing: give --outcomes " +
-           Excerpt(in_.Text(r[Role::kOk])) +
-           (unused ? "=ok if only a cas uses the field" : "=absent if it found no key") +
-           ", otherwise " + Excerpt(in_.Text(r[Role::kOk])) + "=info";
+    return Format("a {} that is not ok says nothing: give --outcomes {}{}, otherwise {}=info",
+                  in_.Name(f), Excerpt(in_.Text(r[Role::kOk])),
+                  unused ? "=ok if only a cas uses the field" : "=absent if it found no key",
+                  Excerpt(in_.Text(r[Role::kOk])));
   };
   if ((unused || finds) && r.Has(Role::kOk) && r.ret.known) {
     if (!in_.Guess(RecordGuess::kErrorAnswers, r.origin, words)) return Status::kInfo;
@@ -288,7 +296,8 @@ RecordStatus RecordOutcomes::Of(const Record& r, FunctionId f) {
   if (r.Has(Role::kStatus) && !(in_.IsText(r[Role::kStatus]) && in_.IsZero(r[Role::kStatus]))) {
     said = Named(r[Role::kStatus]);
     if (!said) {
-      in_.Fail(r, "the status " + in_.values.ToShortText(r[Role::kStatus]) + kUnknownOutcome);
+      in_.Fail(
+          r, Format("the status {}{}", in_.values.ToShortText(r[Role::kStatus]), kUnknownOutcome));
     }
   }
   const std::optional<Status> failure = OfFailure(r, f, said);

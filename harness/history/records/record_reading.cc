@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/history/reading/event_fields.h"
 
 namespace cleave {
@@ -21,7 +22,7 @@ void RecordReading::NoteOnce(const Origin& origin, const std::string& text) {
 
 void RecordReading::NoteUnused(const Record& r, Role role, FunctionId f) {
   if (!unused_.emplace(role, f).second) return;
-  collector->Warn(r.origin.line, "left out \"" + Column(role) + "\" of each " + Name(f));
+  collector->Warn(r.origin.line, Format("left out \"{}\" of each {}", Column(role), Name(f)));
 }
 
 std::string RecordReading::Column(Role role) const {
@@ -44,9 +45,9 @@ void RecordReading::AddGuess(RecordGuess kind, const Origin& origin, const std::
   // forgets answers cannot make a valid history invalid.
   const bool adds = kind == kErrorAnswers || kind == kUpdateAnswers || kind == kLostAnswer;
   const bool both = kind == kRefusal || kind == kLostMeaning;
-  const std::string place = origin.record != 0 ? "record " + std::to_string(origin.record)
-                                               : "line " + std::to_string(origin.line);
-  collector->guesses().all.push_back({"in " + place + ", " + words, adds || both, !adds,
+  const std::string place =
+      origin.record != 0 ? Format("record {}", origin.record) : Format("line {}", origin.line);
+  collector->guesses().all.push_back({Format("in {}, {}", place, words), adds || both, !adds,
                                       kind < kLostAnswer ? 1U << static_cast<unsigned>(kind) : 0});
   NoteOnce(origin, words.substr(0, words.rfind(": give ")));
 }

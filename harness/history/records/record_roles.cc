@@ -5,6 +5,7 @@
 #include <cctype>
 #include <unordered_map>
 
+#include "harness/base/format.h"
 #include "harness/history/reading/event_fields.h"
 
 namespace cleave {
@@ -154,7 +155,7 @@ std::string PlainName(std::string_view name) {
 bool NamesInitialValue(std::string_view name) {
   constexpr std::string_view kNames =
       " initial init initialvalue initvalue initialval initval initialstate initstate startvalue ";
-  return !name.ends_with('?') && kNames.contains(" " + PlainName(name) + " ");
+  return !name.ends_with('?') && kNames.contains(Format(" {} ", PlainName(name)));
 }
 
 std::vector<std::string> RecordRoleNames() {
@@ -208,9 +209,9 @@ std::string RivalColumns(std::span<const RecordColumn> columns) {
     const RecordColumn*& other = first[static_cast<size_t>(column.role)];
     if (other != nullptr && !(column.role == RecordRole::kKey && column.named)) {
       const std::string option = OptionOfRole(column.role);
-      return "\"" + Excerpt(other->name) + "\" and \"" + Excerpt(column.name) +
-             "\" could both be the column " + option + ": choose one with --columns " + option +
-             "=NAME";
+      return Format(
+          "\"{}\" and \"{}\" could both be the column {}: choose one with --columns {}=NAME",
+          Excerpt(other->name), Excerpt(column.name), option, option);
     }
     other = &column;
   }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/history/reading/event_fields.h"
 #include "harness/history/records/record_meaning.h"
 
@@ -15,8 +16,7 @@ bool IsFieldOfInput(const RecordColumn& column) {
 }
 
 std::string NoCallTime() {
-  return std::string("no field has the time of the call: give --columns call=NAME") +
-         kNeedsTwoTimes;
+  return Format("no field has the time of the call: give --columns call=NAME{}", kNeedsTwoTimes);
 }
 
 }  // namespace
@@ -25,13 +25,13 @@ std::string QuotedNames(const std::set<std::string>& names) {
   std::string text;
   for (const std::string& name : names) {
     if (text.size() > 160) return text + ", …";
-    text += (text.empty() ? "\"" : ", \"") + Excerpt(name) + "\"";
+    text += Format("{}{}\"", text.empty() ? "\"" : ", \"", Excerpt(name));
   }
   return text;
 }
 
 void FailRecord(const Origin& origin, const std::string& reason, EventCollector* collector) {
-  const std::string record = "record " + std::to_string(origin.record) + ": ";
+  const std::string record = Format("record {}: ", origin.record);
   collector->Fail(origin.line, origin.record == 0 ? reason : record + reason);
 }
 
@@ -64,7 +64,8 @@ bool RecordTable::TakeBeside(const std::string& name, ValueId value, size_t line
   if (NamesInitialValue(name) && !names.has_initial && values.kind(value) < ValueKind::kList) {
     names.has_initial = true;
     names.initial = collector_->guesses().initial = values.ToText(value);
-    collector_->Warn(line, "the field \"" + Excerpt(name) + "\" is taken for the initial value");
+    collector_->Warn(line,
+                     Format("the field \"{}\" is taken for the initial value", Excerpt(name)));
     return true;
   }
   collector_->guesses().beside.push_back({Excerpt(name), value});
@@ -88,7 +89,7 @@ void RecordTable::SetTime(const RecordColumn& column, std::string_view text) {
                      : column.role == RecordRole::kReturn ? &next_.ret
                                                           : &time_;
   if (auto problem = clock_.Parse(text, column.unit, next_.origin.line, time)) {
-    FailRecord(next_.origin, Excerpt(column.name) + " " + *problem, collector_);
+    FailRecord(next_.origin, Format("{} {}", Excerpt(column.name), *problem), collector_);
     broken_ = true;
   }
 }
@@ -103,9 +104,9 @@ void RecordTable::Set(const RecordColumn& column, ValueId value) {
     return;
   }
   FailRecord(next_.origin,
-             "the field " + Excerpt(column.name) +
-                 " may change what the operation does: say what " + "it is, as in --columns key=" +
-                 Excerpt(column.name) + ", or give --columns ignore=" + Excerpt(column.name),
+             Format("the field {} may change what the operation does: say what it is, as in "
+                    "--columns key={}, or give --columns ignore={}",
+                    Excerpt(column.name), Excerpt(column.name), Excerpt(column.name)),
              collector_);
 }
 
@@ -183,10 +184,10 @@ void RecordTable::PairEvent() {
   }
   if (call == (open != open_.end())) {
     return FailRecord(next_.origin,
-                      call ? "a second call of " + values.ToShortText(id) + " before its return"
-                           : "a return (" + values.ToShortText(next_[RecordRole::kType]) +
-                                 ") without a call before it; if the record is a whole " +
-                                 "operation, give --columns call=NAME,return=NAME",
+                      call ? Format("a second call of {} before its return", values.ToShortText(id))
+                           : Format("a return ({}) without a call before it; if the record is a "
+                                    "whole operation, give --columns call=NAME,return=NAME",
+                                    values.ToShortText(next_[RecordRole::kType])),
                       collector_);
   }
   if (call) {
@@ -203,8 +204,8 @@ void RecordTable::PairEvent() {
       continue;
     }
     FailRecord(next_.origin,
-               "the return has " + values.ToShortText(next_[role]) + " where its call has " +
-                   values.ToShortText(record[role]),
+               Format("the return has {} where its call has {}", values.ToShortText(next_[role]),
+                      values.ToShortText(record[role])),
                collector_);
   }
   KeepLeftOut(open->second);
@@ -241,13 +242,13 @@ void RecordTable::Finish() {
   for (const auto& [role, name] : file_.names.columns) {
     const auto same = [&name](const std::string& s) { return PlainName(s) == PlainName(name); };
     if (role == "ignore" || std::ranges::any_of(seen_, same)) continue;
-    collector_->Abort(line, "--columns names \"" + Excerpt(name) + "\", but the file has only " +
-                                QuotedNames(seen_));
+    collector_->Abort(line, Format("--columns names \"{}\", but the file has only {}",
+                                   Excerpt(name), QuotedNames(seen_)));
   }
   if (events_ == 0 && !has_returns_) {
-    collector_->Abort(line, "none of " + QuotedNames(seen_) +
-                                " is known as the time of the return: give --columns return=NAME" +
-                                kNeedsTwoTimes);
+    collector_->Abort(
+        line, Format("none of {} is known as the time of the return: give --columns return=NAME{}",
+                     QuotedNames(seen_), kNeedsTwoTimes));
   }
   if (events_ == 0 && !has_calls_ && file_.records.size() > 1) {
     collector_->Abort(line, NoCallTime());

@@ -7,6 +7,7 @@
 #include <cmath>
 #include <cstdlib>
 
+#include "harness/base/format.h"
 #include "harness/history/numbers/decimal.h"
 #include "harness/history/reading/event_fields.h"
 #include "harness/history/records/record_roles.h"
@@ -117,12 +118,14 @@ std::optional<std::string> RecordClock::Parse(std::string_view text, double unit
       kind_ = kind;
       first_ = Excerpt(text);
     } else {
-      problem = "cannot be compared with \"" + first_ +
-                "\": give all times the same form, with or without a unit or a time zone";
+      problem = Format(
+          "cannot be compared with \"{}\": give all times the same form, with or without a unit or "
+          "a time zone",
+          first_);
     }
   }
   time->known = !problem;
-  if (problem) return "\"" + Excerpt(text) + "\" " + *problem;
+  if (problem) return Format("\"{}\" {}", Excerpt(text), *problem);
   return std::nullopt;
 }
 
@@ -233,9 +236,10 @@ RecordClock::Doubt RecordClock::Undecided() const {
     if (own.doubt.line == 0 || own.decimal || Groups(mark) || other.grouping) continue;
     // If all times have this form, their order is the same either way.
     if (other.doubt.line == 0 && (!has_integers_ || (mark == '.' && point_is_usual_))) continue;
-    return {own.doubt.line, "the time \"" + own.doubt.text +
-                                "\" may have decimals or thousands: save the times without a "
-                                "separator of thousands, or all with the same number of decimals"};
+    return {own.doubt.line,
+            Format("the time \"{}\" may have decimals or thousands: save the times without a "
+                   "separator of thousands, or all with the same number of decimals",
+                   own.doubt.text)};
   }
   return {};
 }

@@ -2,6 +2,7 @@
 // the zero by which a Go program says that a key is absent.
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/history/records/record_meaning.h"
 
 namespace cleave {
@@ -67,12 +68,16 @@ class ZeroValues {
     const bool doubtful = same ? compared_ : usual || deletes || in_.omits_values;
     const std::string zero = in_.values.ToText(zero_);
     if (same) {
-      in_.NoteOnce(first_, zero + " is taken for an absent key, and is shown as null; --initial " +
-                               "says otherwise");
+      in_.NoteOnce(
+          first_,
+          Format("{} is taken for an absent key, and is shown as null; --initial says otherwise",
+                 zero));
     }
     const bool other = doubtful && in_.Guess(RecordGuess::kZero, first_, [&] {
-      return zero + " may be a value or an absent key: give --initial '" + zero +
-             "' if a key begins with it, otherwise --initial null";
+      return Format(
+          "{} may be a value or an absent key: give --initial '{}' if a key begins with it, "
+          "otherwise --initial null",
+          zero, zero);
     });
     if (same || other) Conflate(other);
   }

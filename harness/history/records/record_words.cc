@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/history/records/record_roles.h"
 
@@ -49,7 +50,7 @@ std::optional<RecordStatus> StatusNamed(const ValueTable& values, ValueId value)
 }
 
 std::optional<RecordStatus> StatusOfWord(std::string_view word) {
-  const std::string padded = " " + PlainName(word) + " ";
+  const std::string padded = Format(" {} ", PlainName(word));
   for (const auto& [status, words] : kStatusWords) {
     if (words.contains(padded)) return status;
   }
@@ -71,7 +72,7 @@ bool SoundsAbsent(std::string_view value) {
 }
 
 std::string UsualFunctionName(std::string_view name) {
-  const std::string word = " " + PlainName(name) + " ";
+  const std::string word = Format(" {} ", PlainName(name));
   for (const auto& [usual, words] : kFunctionWords) {
     if (words.contains(word)) return std::string(usual);
   }

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/history/reading/event_fields.h"
 
 namespace cleave {
@@ -25,11 +26,10 @@ class TimedEvents {
     }
     while (!open_.empty()) Close(open_.begin());
     if (overlaps_ == 0) return;
-    collector_->Warn(
-        first_overlap_,
-        "the client's previous operation returns at or after this call, so the two "
-        "are concurrent and belong to different processes" +
-            (overlaps_ == 1 ? "" : ", like " + std::to_string(overlaps_ - 1) + " more"));
+    collector_->Warn(first_overlap_,
+                     Format("the client's previous operation returns at or after this call, so the "
+                            "two are concurrent and belong to different processes{}",
+                            overlaps_ == 1 ? "" : Format(", like {} more", overlaps_ - 1)));
   }
 
  private:
@@ -63,7 +63,7 @@ class TimedEvents {
       const bool text = values.kind(op.client) == ValueKind::kString;
       std::string name = text ? std::string(values.AsText(op.client)) : values.ToText(op.client);
       if (++client.processes > 1 || name.ends_with("nemesis")) {
-        name += "/" + std::to_string(client.processes);
+        name += Format("/{}", client.processes);
       }
       const int32_t fresh = collector_->ProcessByName(name);
       if (client.processes == 1) client.own = fresh;

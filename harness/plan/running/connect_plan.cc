@@ -10,6 +10,7 @@
 #include <set>
 #include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/base/suggest.h"
 #include "harness/cluster/remote/cluster_file.h"
@@ -55,12 +56,12 @@ void RequireUrls(const TargetInfo& target, const TestOptions& options) {
     AddSecretsOfUrl(url);
     if (url.scheme.empty() || schemes.empty()) continue;
     if (std::ranges::contains(schemes, InOwnDialect(url).scheme)) continue;
-    throw UsageError("--connect: a URL of " + target.name + " begins with " +
-                     Join(schemes, ":// or ") + "://, not with " + url.scheme + "://");
+    throw UsageError(Format("--connect: a URL of {} begins with {}://, not with {}://", target.name,
+                            Join(schemes, ":// or "), url.scheme));
   }
   if (std::ssize(urls) == options.nodes || (urls.size() == 1 && OnMachines(options))) return;
-  throw UsageError("--connect must name one server for each node, and names " +
-                   std::to_string(urls.size()) + " for " + std::to_string(options.nodes));
+  throw UsageError(Format("--connect must name one server for each node, and names {} for {}",
+                          urls.size(), options.nodes));
 }
 
 /// Cleave diverts only TCP.
@@ -70,7 +71,7 @@ void RequireTcpForWatchedClients(const TargetInfo& target, const TestOptions& op
   for (const std::string& word : options.nemesis) {
     const FaultInfo* fault = ResolveFault(word);
     if (needs.empty() && fault != nullptr && StrikesClients(*fault))
-      needs = "the fault " + fault->name;
+      needs = Format("the fault {}", fault->name);
   }
   if (needs.empty()) return;
   for (StoreUrl url : ParseStoreUrls(options.connect)) {
@@ -78,9 +79,9 @@ void RequireTcpForWatchedClients(const TargetInfo& target, const TestOptions& op
     url = InOwnDialect(url);
     if (url.host.empty() && OnMachines(options)) url.host = "its machine";
     if (!LeadsToUnixSocket(url)) continue;
-    throw UsageError(Join({needs, " works only over TCP, and ", shown,
-                           " leads to a Unix socket: name a host, such as 127.0.0.1"},
-                          ""));
+    throw UsageError(Format(
+        "{} works only over TCP, and {} leads to a Unix socket: name a host, such as 127.0.0.1",
+        needs, shown));
   }
 }
 
@@ -93,10 +94,11 @@ void RequireClientSideFaults(const TestOptions& options) {
     const FaultInfo* fault = ResolveFault(word);
     if (fault == nullptr || IsAction(*fault)) continue;
     if (std::ranges::contains(possible, fault->name)) continue;
-    throw UsageError("the fault " + fault->name +
-                     " is impossible with --connect, because it needs the store's machines "
-                     "(--cluster)\n  possible: " +
-                     Join(possible));
+    throw UsageError(
+        Format("the fault {} is impossible with --connect, because it needs the store's machines "
+               "(--cluster)\n"
+               "  possible: {}",
+               fault->name, Join(possible)));
   }
   if (options.capture) {
     throw UsageError("--capture is impossible with --connect, because it needs the nodes' network");
@@ -137,7 +139,7 @@ std::vector<std::string> OtherAddressesOf(const Target& target, const TestOption
   try {
     if (store != nullptr) return store->OtherAddresses(AsksForFacts(options));
   } catch (const std::runtime_error& error) {
-    return {"refuse the run, because " + Redact(error.what())};
+    return {Format("refuse the run, because {}", Redact(error.what()))};
   }
   return {};
 }
@@ -152,8 +154,8 @@ Placeholders PlaceOfData(const TargetOptions& options) {
   }
   return {{"scope", options.scope},
           {"prefix", prefix},
-          {"schema", schema.empty() ? "(if permitted, in a new schema " + options.scope + ")"
-                                    : "in the schema " + schema}};
+          {"schema", schema.empty() ? Format("(if permitted, in a new schema {})", options.scope)
+                                    : Format("in the schema {}", schema)}};
 }
 
 }  // namespace
@@ -171,19 +173,22 @@ void PlanRunningStore(Plan* plan) {
   options.running = options.running || OnlyConnects(options);
   if (!options.running) {
     if (!target.connect.only) return;
-    throw UsageError((target.file.empty() ? "target " + target.name + " starts no server"
-                                          : target.file.string() + ": \"start\" is missing") +
-                     ", so it needs --connect URL");
+    throw UsageError(Format("{}, so it needs --connect URL",
+                            target.file.empty()
+                                ? Format("target {} starts no server", target.name)
+                                : Format("{}: \"start\" is missing", target.file.string())));
   }
   if (!target.connect.make) {
-    throw UsageError("target " + target.name +
-                     " only tests servers that Cleave starts; docs/connect.md lists the others");
+    throw UsageError(
+        Format("target {} only tests servers that Cleave starts; docs/connect.md lists the others",
+               target.name));
   }
   for (const auto& [flag, value] : options.target_flags) {
     if (std::ranges::contains(target.connect.flags, flag)) continue;
     if (plan->workload.file && plan->workload.file->values.contains(flag)) continue;
-    throw UsageError((IsSetting(target, flag) ? "--set " : "--") + flag +
-                     " configures a server that Cleave starts, and this store is running already");
+    throw UsageError(
+        Format("{}{} configures a server that Cleave starts, and this store is running already",
+               IsSetting(target, flag) ? "--set " : "--", flag));
   }
   if (!options.connect.empty()) RequireUrls(target, options);
   if (!options.connect.empty()) RequireTcpForWatchedClients(target, options);
@@ -266,19 +271,20 @@ std::vector<std::string> ConnectActions(const Plan& plan) {
   const Placeholders place = PlaceOfData(RunningTargetOptions(plan));
   std::vector<std::string> actions = {load.str(), Fill(plan.target->connect.writes, place)};
   if (!options.run.empty()) {
-    actions[0] = "let your commands work with " + ServersOf(options) + " for " +
-                 Duration(options.time_limit) + ", and then until they end";
+    actions[0] = Format("let your commands work with {} for {}, and then until they end",
+                        ServersOf(options), Duration(options.time_limit));
   }
   if (const double requests = RequestsToBucket(plan); requests > 0) {
-    actions.push_back((std::isfinite(requests)
-                           ? "send up to about " + Grouped(std::llround(requests)) + " requests"
-                           : "send any number of requests") +
-                      " in a run, for which a cloud charges");
+    actions.push_back(Format("{} in a run, for which a cloud charges",
+                             std::isfinite(requests) ? Format("send up to about {} requests",
+                                                              Grouped(std::llround(requests)))
+                                                     : "send any number of requests"));
   }
   if (!plan.workload.client_file.empty() && options.run.empty()) {
-    actions.push_back("run the client of " + plan.workload.client_file +
-                      " with your login. Cleave tells it that place, and removes all that is "
-                      "there at the end, but CANNOT keep it from touching other data");
+    actions.push_back(
+        Format("run the client of {} with your login. Cleave tells it that place, and removes all "
+               "that is there at the end, but CANNOT keep it from touching other data",
+               plan.workload.client_file));
   }
   if (AsksForFacts(options)) {
     actions.emplace_back(
@@ -311,7 +317,7 @@ std::vector<std::string> LookAtStore(const Plan& plan) {
     const bool may_run = plan.options.yes || isatty(STDIN_FILENO) != 0;
     if (may_run && OnlyConnects(plan.options)) throw std::runtime_error(Redact(error.what()));
     ScopesWithoutLook().insert(plan.options.scope);
-    noticed = {"look at the store first, which has just failed: " + std::string(error.what())};
+    noticed = {Format("look at the store first, which has just failed: {}", error.what())};
   }
   std::ranges::move(OtherAddressesOf(*target, plan.options), std::back_inserter(noticed));
   for (std::string& action : noticed) action = Redact(action);
@@ -322,14 +328,14 @@ std::vector<std::string> ForeseenInStore(const Plan& plan) {
   static std::map<std::string, std::vector<std::string>> foreseen;  // A suite has many like rows.
   const TestOptions& options = plan.options;
   if (!options.running) return {};
-  const auto [known, is_new] = foreseen.try_emplace(
-      plan.target->name + " " + std::to_string(options.concurrency) + " " + options.connect +
-      (plan.target->file.empty() ? "" : plan.workload.interface) + (options.facts ? " facts" : "") +
-      (RunningTargetOptions(plan).empty ? " with its own client" : ""));
+  const auto [known, is_new] = foreseen.try_emplace(Format(
+      "{} {} {}{}{}{}", plan.target->name, options.concurrency, options.connect,
+      plan.target->file.empty() ? "" : plan.workload.interface, options.facts ? " facts" : "",
+      RunningTargetOptions(plan).empty ? " with its own client" : ""));
   try {
     if (is_new) known->second = LookAtStore(plan);
   } catch (const std::runtime_error& error) {
-    known->second = {std::string("refuse each run while this holds: ") + error.what()};
+    known->second = {Format("refuse each run while this holds: {}", error.what())};
   }
   return known->second;
 }

@@ -5,6 +5,7 @@
 
 #include "harness/base/consent.h"
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/faults/requested_fault.h"
 #include "harness/plan/running/connect_plan.h"
@@ -30,9 +31,9 @@ constexpr const char* kAskedLater =
     "to lose data";
 
 /// The questions to the servers of one run.
-class HarmSurvey {
+class HarmAssessment {
  public:
-  explicit HarmSurvey(const Plan& plan)
+  explicit HarmAssessment(const Plan& plan)
       : plan_(plan),
         store_(MakeStoreOfEachNode(plan)),
         machines_(OnMachines(plan.options) ? MachinesOfPlan(plan) : ClusterFile()) {}
@@ -98,9 +99,10 @@ class HarmSurvey {
       if (nodes == nullptr && !machines_.machines.empty()) return unasked;
       // Behind a load balancer, the account need not have the right to log in to each server.
       const bool excused = upset == Upset::kFailover || machines_.machines[server].direct_port != 0;
-      const std::string why = std::string("the server has not answered (") + error.what() + ")";
+      const std::string why = Format("the server has not answered ({})", error.what());
       if (excused) return {SafetyAnswer::CannotTell(why)};
-      return {SafetyAnswer::Yes("Cleave cannot tell whether it keeps its data, because " + why)};
+      return {SafetyAnswer::Yes(
+          Format("Cleave cannot tell whether it keeps its data, because {}", why))};
     }
     return harm;
   }
@@ -117,9 +119,9 @@ class HarmSurvey {
         continue;
       }
       const std::string remedy = harm.remedy.empty() ? "" : harm.remedy + ", or, ";
-      way_.refused.try_emplace(
-          fault, Redact(machines_.machines[server].Title() + ": " + harm.answer.why() + "\n  " +
-                        remedy + "if the data may be lost, " + kGiveUpData));
+      way_.refused.try_emplace(fault, Redact(Format("{}: {}\n  {}if the data may be lost, {}",
+                                                    machines_.machines[server].Title(),
+                                                    harm.answer.why(), remedy, kGiveUpData)));
     }
   }
 
@@ -157,8 +159,8 @@ bool IsDisposable(const Machine& machine, const std::string& folder) {
 
 std::string DoubtAboutData(const std::vector<std::string>& faults, const std::string& why,
                            const std::string& risk, const std::string& remedy) {
-  const std::string otherwise = std::string("if the data may be lost, ") + kGiveUpData;
-  return OpenQuestion{"the store keeps its data through " + Join(faults), why, risk,
+  const std::string otherwise = Format("if the data may be lost, {}", kGiveUpData);
+  return OpenQuestion{Format("the store keeps its data through {}", Join(faults)), why, risk,
                       remedy.empty() ? otherwise : remedy}
       .Words();
 }
@@ -166,21 +168,18 @@ std::string DoubtAboutData(const std::vector<std::string>& faults, const std::st
 WayBack ForeseeHarm(const Plan& plan) {
   if (!plan.options.running) return {};
   asio::io_context io;
-  return HarmSurvey(plan).Ask(UrlsNameEachServer(plan) ? &io : nullptr, nullptr);
+  return HarmAssessment(plan).Ask(UrlsNameEachServer(plan) ? &io : nullptr, nullptr);
 }
 
 WayBack FindHarm(asio::io_context& io, RemoteCluster& cluster, const Plan& plan) {
   if (!plan.options.running) return {};
   PartOfCluster nodes(cluster, 0, plan.options.nodes);
-  return HarmSurvey(plan).Ask(&io, &nodes);
+  return HarmAssessment(plan).Ask(&io, &nodes);
 }
 
 void KeepDataOfStore(asio::io_context& io, RemoteCluster& cluster, Plan* plan) {
   WayBack found = FindHarm(io, cluster, *plan);
-  const auto refusal = [&found](const FaultInfo& fault) {
-    return found.refused.contains(fault.name) ? found.refused.at(fault.name) : "";
-  };
-  KeepFaultsOn(cluster, refusal, plan);
+  KeepFaultsOn(cluster, std::bind_front(&WayBack::Allows, &found), plan);
   std::erase_if(found.actions, [plan](const std::string& action) {
     return std::ranges::contains(plan->way_back.actions, action);
   });

@@ -5,9 +5,10 @@
 #include <utility>
 
 #include "harness/base/consent.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
-#include "harness/cluster/remote/look/machine_sight.h"
+#include "harness/cluster/remote/look/machine_inspection.h"
 #include "harness/plan/plan.h"
 #include "harness/plan/running/remote_look.h"
 #include "harness/record/logins/secrets.h"
@@ -39,17 +40,18 @@ std::string OnlyTargetOf(const StoreUrl& url) {
   }
   // The requests of any target file may use a scheme such as tls://.
   if (names.size() == 1 && !SchemeEncrypts(url.scheme).has_value()) return names[0];
-  throw UsageError("the URL does not say which store it is: cleave heal TARGET --connect URL" +
-                   (names.empty() ? "" : "\n  targets with this scheme: " + Join(names)));
+  throw UsageError(
+      Format("the URL does not say which store it is: cleave heal TARGET --connect URL{}",
+             names.empty() ? "" : Format("\n  targets with this scheme: {}", Join(names))));
 }
 
 std::shared_ptr<const TargetInfo> TargetToHeal(const std::string& name, const StoreUrl& url) {
   if (name.empty()) return RequireTarget(OnlyTargetOf(url));
   std::shared_ptr<const TargetInfo> target = RequireTarget(name);
   const std::vector<std::string>& schemes = target->connect.schemes;
-  if (!target->connect.make) throw UsageError("target " + name + " tests no running store");
+  if (!target->connect.make) throw UsageError(Format("target {} tests no running store", name));
   if (url.scheme.empty() || schemes.empty() || CompiledTargetTakes(*target, url)) return target;
-  throw UsageError("--connect: a URL of " + name + " begins with " + schemes.front() + "://");
+  throw UsageError(Format("--connect: a URL of {} begins with {}://", name, schemes.front()));
 }
 
 /// As for `test`, a URL without a host stands for each of the store's machines.
@@ -60,12 +62,12 @@ std::vector<StoreUrl> OnEachMachine(const StoreUrl& url, const StoreHealing& hea
   options.cluster = healing.cluster;
   options.connect = healing.urls;
   std::vector<StoreUrl> urls;
-  for (const auto& sight : LookAt(MachinesOfStore(options).machines)) {
-    std::string& host = urls.emplace_back(url).host = sight->machine().address;
-    if (host.empty() && !sight->addresses.empty()) host = sight->addresses[0];
+  for (const auto& inspection : LookAt(MachinesOfStore(options).machines)) {
+    std::string& host = urls.emplace_back(url).host = inspection->machine().address;
+    if (host.empty() && !inspection->addresses.empty()) host = inspection->addresses[0];
     if (!host.empty()) continue;
-    throw UsageError("cannot find the address of " + sight->machine().label +
-                     ": name a host in --connect");
+    throw UsageError(Format("cannot find the address of {}: name a host in --connect",
+                            inspection->machine().label));
   }
   return urls;
 }
@@ -89,7 +91,7 @@ std::shared_ptr<RunningStore> StoreToHeal(const TargetInfo& target,
   }
   const std::shared_ptr<Target> made = target.connect.make(options);
   auto store = std::dynamic_pointer_cast<RunningStore>(made);
-  if (!store) throw UsageError("target " + target.name + " tests no running store");
+  if (!store) throw UsageError(Format("target {} tests no running store", target.name));
   return store;
 }
 
@@ -104,9 +106,9 @@ std::vector<Leftover> NamedLeftovers(const TargetInfo& target, const RunningStor
     if (const auto leftover = store.LeftoverNamed(scope)) named.push_back(*leftover);
   }
   if (!named.empty()) return named;
-  throw UsageError("Cleave cannot list the keys of " + target.name +
-                   (store.LeftoverNamed("") ? ": add --ended" : ": remove those that begin") +
-                   " with the \"scope\" of a dead run's test.json");
+  throw UsageError(
+      Format("Cleave cannot list the keys of {}{} with the \"scope\" of a dead run's test.json",
+             target.name, store.LeftoverNamed("") ? ": add --ended" : ": remove those that begin"));
 }
 
 /// Says which leftovers stay, and returns the others.
@@ -122,7 +124,7 @@ std::vector<Leftover> LeftoversOfDeadRuns(const std::vector<Leftover>& found,
     }
     if (owner.life == Life::kDead) {
       dead.push_back(leftover);
-      actions->push_back("remove " + leftover.words + ": " + owner.why);
+      actions->push_back(Format("remove {}: {}", leftover.words, owner.why));
       continue;
     }
     out << "kept " << leftover.words << ": " << owner.why << "\n";
@@ -156,7 +158,7 @@ bool HealStore(const StoreHealing& healing, std::ostream& out) {
   }
   for (const std::string& scope : healing.ended) {
     if (std::ranges::contains(found, scope, &Leftover::scope)) continue;
-    throw UsageError("--ended: the store has nothing of a run named " + scope);
+    throw UsageError(Format("--ended: the store has nothing of a run named {}", scope));
   }
   if (found.empty()) {
     out << urls.front().PublicText() << ": nothing was left among the " << store->SearchedWords()

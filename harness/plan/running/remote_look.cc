@@ -5,6 +5,7 @@
 #include <set>
 #include <tuple>
 
+#include "harness/base/format.h"
 #include "harness/base/safety_answer.h"
 #include "harness/base/suggest.h"
 #include "harness/cluster/remote/kubernetes/pod_machines.h"
@@ -37,7 +38,7 @@ std::vector<uint16_t> UsualPorts(const TargetInfo& target) {
 }
 
 std::vector<RoutedUrl> RouteUrls(const TargetInfo& target, const std::string& text,
-                                 const MachineSights& sights) {
+                                 const MachineInspections& inspections) {
   const ConnectInfo& connect = target.connect;
   const std::vector<uint16_t> usual = UsualPorts(target);
   std::vector<RoutedUrl> routed;
@@ -54,7 +55,7 @@ std::vector<RoutedUrl> RouteUrls(const TargetInfo& target, const std::string& te
     if (port == 0 && usual.size() == 1) port = usual[0];
     RoutedUrl& each = routed.emplace_back(RoutedUrl{.url = given, .hostless = host.empty()});
     each.unix_socket = host.starts_with('/') || url.parameters.contains("socket");
-    if (!each.hostless && !each.unix_socket) each.route = RouteTo(host, port, sights);
+    if (!each.hostless && !each.unix_socket) each.route = RouteTo(host, port, inspections);
     if (each.route.ports.empty() && port != 0) each.route.ports = {port};
     // A proxy beside the store has another port than the usual one.
     std::ranges::stable_partition(
@@ -63,7 +64,7 @@ std::vector<RoutedUrl> RouteUrls(const TargetInfo& target, const std::string& te
   return routed;
 }
 
-/// "serves" of WhyNotTheStore, for the machine with this index.
+/// "serves" of CheckIsTheStore, for the machine with this index.
 Json PortsOfStore(const Plan& plan, const RoutedUrl& routed, const Machine& machine, size_t index) {
   Json serves = Json::array();
   if (!plan.target->roles.empty() || routed.unix_socket)
@@ -80,20 +81,23 @@ Json PortsOfStore(const Plan& plan, const RoutedUrl& routed, const Machine& mach
 
 /// Containers that share a network all see its sockets. One that borrows the network is the store
 /// only if it is seen to hold the socket, and then the lender is not.
-bool OwnsSocket(const ListedSocket& socket, MachineSight* sight, const MachineSights& all) {
-  if (sight->borrows_network) return sight->Holds(socket);
+bool OwnsSocket(const ListedSocket& socket, MachineInspection* inspection,
+                const MachineInspections& all) {
+  if (inspection->borrows_network) return inspection->Holds(socket);
   return std::ranges::none_of(
       all, [&](const auto& other) { return other->borrows_network && other->Holds(socket); });
 }
 
-bool AnswersAt(const std::set<uint16_t>& ports, MachineSight* sight, const MachineSights& all) {
+bool AnswersAt(const std::set<uint16_t>& ports, MachineInspection* inspection,
+               const MachineInspections& all) {
   const auto wanted = [&](uint16_t port) {
-    return ports.contains(port) || port == sight->machine().running.value("port", 0);
+    return ports.contains(port) || port == inspection->machine().running.value("port", 0);
   };
-  for (const ListedSocket& socket : sight->Sockets()) {
-    if (socket.listens && wanted(socket.port) && OwnsSocket(socket, sight, all)) return true;
+  for (const ListedSocket& socket : inspection->Sockets()) {
+    if (socket.listens && wanted(socket.port) && OwnsSocket(socket, inspection, all)) return true;
   }
-  return sight->blind && sight->status == "running" && std::ranges::any_of(sight->exposed, wanted);
+  return inspection->blind && inspection->status == "running" &&
+         std::ranges::any_of(inspection->exposed, wanted);
 }
 
 /// The ports of etcd, Consul, ZooKeeper and Redis Sentinel.
@@ -103,41 +107,46 @@ const std::set<uint16_t> kPortsOfCoordinators = {2379, 8500, 2181, 26379};
 /// paused may be a node if it has the store's image. If none is the store, its login says more.
 ClusterFile WithOnlyTheStore(ClusterFile file, const TargetInfo& target, const std::string& urls,
                              bool find_coordinators) {
-  const MachineSights sights = LookAt(file.machines);
+  const MachineInspections inspections = LookAt(file.machines);
   const std::vector<uint16_t> usual = UsualPorts(target);
   std::set<uint16_t> ports(usual.begin(), usual.end());
-  const std::vector<RoutedUrl> routed = RouteUrls(target, urls, sights);
+  const std::vector<RoutedUrl> routed = RouteUrls(target, urls, inspections);
   // One URL for several servers leads to a load balancer, whose port is not the store's.
-  const auto serves = [&](const auto& sight) { return AnswersAt(ports, sight.get(), sights); };
+  const auto serves = [&](const auto& inspection) {
+    return AnswersAt(ports, inspection.get(), inspections);
+  };
   const bool balanced = routed.size() == 1 && routed[0].route.machine &&
-                        !serves(sights[*routed[0].route.machine]) &&
-                        std::ranges::count_if(sights, serves) > 1;
+                        !serves(inspections[*routed[0].route.machine]) &&
+                        std::ranges::count_if(inspections, serves) > 1;
   for (const RoutedUrl& url : routed) {
     if (!balanced) ports.insert(url.route.ports.begin(), url.route.ports.end());
   }
   std::set<std::string> services, images;
-  for (const auto& sight : sights) {
-    if (!sight->no_inspection.empty()) {
-      throw std::runtime_error("cannot tell whether the store is in " + sight->machine().container +
-                               ": " + sight->no_inspection +
-                               "\n  name the store's \"services\" in the cluster file");
+  for (const auto& inspection : inspections) {
+    if (!inspection->no_inspection.empty()) {
+      throw std::runtime_error(
+          Format("cannot tell whether the store is in {}: {}\n"
+                 "  name the store's \"services\" in the cluster file",
+                 inspection->machine().container, inspection->no_inspection));
     }
-    if (!AnswersAt(ports, sight.get(), sights)) continue;
-    services.insert(sight->service);
-    images.insert(sight->image);
+    if (!AnswersAt(ports, inspection.get(), inspections)) continue;
+    services.insert(inspection->service);
+    images.insert(inspection->image);
   }
   if (services.empty()) return file;
   file.machines.clear();
   int found = 0;
-  for (const auto& sight : sights) {
-    const bool unseen = sight->blind && images.contains(sight->image);
-    if (unseen || services.contains(sight->service)) {
-      Machine& machine = file.machines.emplace_back(sight->machine());
-      machine.name = "n" + std::to_string(file.machines.size());
-    } else if (find_coordinators && AnswersAt(kPortsOfCoordinators, sight.get(), sights)) {
-      file.members.insert(file.members.begin() + found++, sight->machine())->role = "coordinator";
+  for (const auto& inspection : inspections) {
+    const bool unseen = inspection->blind && images.contains(inspection->image);
+    if (unseen || services.contains(inspection->service)) {
+      Machine& machine = file.machines.emplace_back(inspection->machine());
+      machine.name = Format("n{}", file.machines.size());
+    } else if (find_coordinators &&
+               AnswersAt(kPortsOfCoordinators, inspection.get(), inspections)) {
+      file.members.insert(file.members.begin() + found++, inspection->machine())->role =
+          "coordinator";
     } else {
-      file.left_out.push_back(sight->machine().container);
+      file.left_out.push_back(inspection->machine().container);
     }
   }
   if (images.size() == 1) return file;
@@ -149,28 +158,30 @@ ClusterFile WithOnlyTheStore(ClusterFile file, const TargetInfo& target, const s
             .Words();
     return file;
   }
-  throw UsageError("containers of several images answer at the port of " + target.name +
-                   ", as a store and its proxy would\n  keep the store's services of these in "
-                   "the cluster file: \"services\": " +
-                   DumpJson(services));
+  throw UsageError(Format(
+      "containers of several images answer at the port of {}, as a store and its proxy would\n"
+      "  keep the store's services of these in the cluster file: \"services\": {}",
+      target.name, DumpJson(services)));
 }
 
 /// One URL for each machine. A URL with an unknown route takes the first place that is free.
 std::vector<RoutedUrl> InOrderOfMachines(const std::vector<RoutedUrl>& urls,
-                                         const MachineSights& sights) {
+                                         const MachineInspections& inspections) {
   std::map<size_t, RoutedUrl> placed;
   for (const RoutedUrl& url : urls) {
     if (!url.route.machine) continue;
     const size_t place = *url.route.machine;
-    const std::string leads =
-        "--connect: " + url.url.PublicText() + " leads to " + sights[place]->machine().Title();
+    const std::string leads = Format("--connect: {} leads to {}", url.url.PublicText(),
+                                     inspections[place]->machine().Title());
     if (place >= urls.size()) {
-      throw UsageError(leads + ", and the run has only the first " + std::to_string(urls.size()) +
-                       " of the machines\n  give one URL for each machine, or one for all");
+      throw UsageError(
+          Format("{}, and the run has only the first {} of the machines\n"
+                 "  give one URL for each machine, or one for all",
+                 leads, urls.size()));
     }
     if (placed.emplace(place, url).second) continue;
-    throw UsageError(leads + ", and so does " + placed[place].url.PublicText() +
-                     "\n  give one URL for each machine, or one for all");
+    throw UsageError(Format("{}, and so does {}\n  give one URL for each machine, or one for all",
+                            leads, placed[place].url.PublicText()));
   }
   for (const RoutedUrl& url : urls) {
     for (size_t place = 0; !url.route.machine && !placed.emplace(place, url).second;) ++place;
@@ -180,9 +191,9 @@ std::vector<RoutedUrl> InOrderOfMachines(const std::vector<RoutedUrl>& urls,
   return ordered;
 }
 
-std::string ProcessOfSight(const MachineSight& sight) {
-  if (sight.command.empty() || sight.pid.empty()) return sight.command;
-  return "process " + sight.pid + ", " + sight.command;
+std::string ProcessOfInspection(const MachineInspection& inspection) {
+  if (inspection.command.empty() || inspection.pid.empty()) return inspection.command;
+  return Format("process {}, {}", inspection.pid, inspection.command);
 }
 
 /// The port at which each server answers behind a load balancer; 0 if Cleave cannot ask them.
@@ -198,20 +209,20 @@ void LookAfresh(Plan* plan) {
   const ClusterFile& whole = MachinesOfStore(options);
   ClusterFile file = FirstMachines(options);
   if (IsPod(file.machines[0]) && plan->target->roles.empty()) RefuseStrayPods(file);
-  MachineSights sights = LookAt(file.machines);
-  std::vector<RoutedUrl> urls = RouteUrls(*plan->target, options.connect, sights);
+  MachineInspections inspections = LookAt(file.machines);
+  std::vector<RoutedUrl> urls = RouteUrls(*plan->target, options.connect, inspections);
   const bool for_all = urls.size() < file.machines.size();
   const auto astray = [](const RoutedUrl& url) { return !url.route.machine && !url.hostless; };
-  if (!for_all && sights.size() < whole.machines.size() && std::ranges::any_of(urls, astray)) {
-    sights = LookAt(whole.machines);
-    urls = RouteUrls(*plan->target, options.connect, sights);
+  if (!for_all && inspections.size() < whole.machines.size() && std::ranges::any_of(urls, astray)) {
+    inspections = LookAt(whole.machines);
+    urls = RouteUrls(*plan->target, options.connect, inspections);
   }
-  if (!for_all) urls = InOrderOfMachines(urls, sights);
+  if (!for_all) urls = InOrderOfMachines(urls, inspections);
   std::vector<std::string> texts;
   for (size_t i = 0; i < file.machines.size(); ++i) {
     Machine& machine = file.machines[i];
     const RoutedUrl& url = urls[for_all ? 0 : i];
-    machine.process = ProcessOfSight(*sights[i]);
+    machine.process = ProcessOfInspection(*inspections[i]);
     machine.running["serves"] = PortsOfStore(*plan, url, machine, i);
     if (!for_all) texts.push_back(url.url.Text());
     if (url.hostless) continue;
@@ -236,9 +247,8 @@ const ClusterFile& MachinesOfStore(const TestOptions& options) {
   const std::shared_ptr<const TargetInfo> target = RequireTarget(options);
   if (!target->connect.make || !target->roles.empty()) return file;
   static std::map<std::string, ClusterFile> stores;
-  const std::string key =
-      Join({absolute(options.cluster).string(), target->name, options.connect, find ? "find" : ""},
-           "\n");
+  const std::string key = Format("{}\n{}\n{}\n{}", absolute(options.cluster).string(), target->name,
+                                 options.connect, find ? "find" : "");
   if (stores.contains(key)) return stores[key];
   if (!pods) return stores[key] = WithOnlyTheStore(file, *target, options.connect, find);
   ClusterFile& store = stores[key] = file;
@@ -250,10 +260,10 @@ const ClusterFile& MachinesOfStore(const TestOptions& options) {
   try {
     store.members.push_back(ApiServerOf(file));
   } catch (const std::runtime_error& error) {
-    store.open_question = std::string(
-                              "leave the way to the API server open, which may prevent "
-                              "failovers, because its address is unknown: ") +
-                          error.what();
+    store.open_question = Format(
+        "leave the way to the API server open, which may prevent failovers, because its address is "
+        "unknown: {}",
+        error.what());
   }
   return store;
 }
@@ -264,9 +274,8 @@ void LookAtMachines(Plan* plan) {
   // The rows of a suite mostly have the same machines, and a look takes a login on each.
   static std::map<std::string, std::pair<std::string, std::shared_ptr<const ClusterFile>>> seen;
   const std::string key =
-      Join({options.cluster.string(), options.target, std::to_string(options.nodes),
-            options.connect, options.failovers > 0 ? "failovers" : ""},
-           "\n");
+      Format("{}\n{}\n{}\n{}\n{}", options.cluster.string(), options.target, options.nodes,
+             options.connect, options.failovers > 0 ? "failovers" : "");
   if (!seen.contains(key)) {
     LookAfresh(plan);
     seen[key] = {options.connect, plan->machines};
@@ -275,8 +284,9 @@ void LookAtMachines(Plan* plan) {
 }
 
 ClusterFile WithProcesses(ClusterFile file) {
-  const MachineSights sights = LookAt(file.machines);
-  for (size_t i = 0; i < sights.size(); ++i) file.machines[i].process = ProcessOfSight(*sights[i]);
+  const MachineInspections inspections = LookAt(file.machines);
+  for (size_t i = 0; i < inspections.size(); ++i)
+    file.machines[i].process = ProcessOfInspection(*inspections[i]);
   return file;
 }
 

@@ -15,7 +15,7 @@ namespace cleave {
 const ClusterFile& MachinesOfStore(const TestOptions& options);
 
 /// Sets Plan::machines, and puts the URLs of --connect into the order of the machines. Throws if
-/// URLs and machines do not fit. Changes nothing on the machines: see MachineSight.
+/// URLs and machines do not fit. Changes nothing on the machines: see MachineInspection.
 void LookAtMachines(Plan* plan);
 
 /// The same file with Machine::process, for a look without a target.

@@ -3,13 +3,12 @@
 
 #include <algorithm>
 #include <iostream>
-#include <ranges>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/cluster/remote/kubernetes/pod_machines.h"
 #include "harness/cluster/remote/look/fault_risk.h"
 #include "harness/history/faults/requested_fault.h"
-#include "harness/plan/mechanisms.h"
 #include "harness/plan/repeat_command.h"
 #include "harness/plan/running/remote_look.h"
 #include "harness/record/request/run_place.h"
@@ -22,23 +21,22 @@ namespace cleave {
 namespace {
 
 std::string AgentAction(const Machine& machine) {
-  std::string text = "run its agent on " + machine.Title();
+  std::string text = Format("run its agent on {}", machine.Title());
   if (!machine.container.empty()) {
     text += " as root, with all privileges";
   } else if (machine.sudo.value_or(machine.agent.empty())) {
     text += machine.sudo ? " with sudo" : " with sudo if that is allowed";
   }
-  return text + ", in a temporary folder in " + machine.directory;
+  return Format("{}, in a temporary folder in {}", text, machine.directory);
 }
 
-PodNeeds NeedsOfFaults(const std::vector<std::string>& faults) {
+PodNeeds NeedsOfFaults(const FaultRows& faults) {
   PodNeeds needs;
-  for (const std::string& word : faults) {
-    const FaultInfo& fault = *ResolveFault(word);
-    needs.network = needs.network || fault.package == "network";
-    needs.pause = needs.pause || fault.name == "pause";
-    needs.kill = needs.kill || fault.Has(kKillsServers);
-    needs.deletion = needs.deletion || fault.needs == kNeedsPods;
+  for (const FaultInfo* fault : faults) {
+    needs.network = needs.network || fault->package == "network";
+    needs.pause = needs.pause || fault->name == "pause";
+    needs.kill = needs.kill || fault->Has(kKillsServers);
+    needs.deletion = needs.deletion || fault->needs == kNeedsPods;
   }
   return needs;
 }
@@ -47,54 +45,55 @@ PodNeeds NeedsOfFaults(const std::vector<std::string>& faults) {
 std::string SignalAction(const Machine& machine) {
   const Json& running = machine.running;
   const std::string seen = machine.process.empty() ? "" : ": " + machine.process;
-  if (running.contains("pid_1")) return "stop all of " + machine.Title() + seen;
+  if (running.contains("pid_1")) return Format("stop all of {}{}", machine.Title(), seen);
   const std::string name = running.value("pid_file", running.value("unit", ""));
-  return name.empty() ? "" : "signal what " + name + " names on " + machine.Title() + seen;
+  return name.empty() ? "" : Format("signal what {} names on {}{}", name, machine.Title(), seen);
 }
 
 void AddUrlActions(const std::vector<Machine>& machines, std::vector<std::string>* actions) {
   if (machines[0].url.empty() || machines.size() == 1) return;
   const auto same = [&](const Machine& machine) { return machine.url == machines[0].url; };
   if (std::ranges::all_of(machines, same)) {
-    return actions->push_back(
-        "reach all " + std::to_string(machines.size()) + " nodes through " + machines[0].url +
-        (machines[0].direct_port == 0
-             ? ""
-             : ", and log in to each at its own address and port " +
-                   std::to_string(machines[0].direct_port) + " to learn which one leads"));
+    return actions->push_back(Format(
+        "reach all {} nodes through {}{}", machines.size(), machines[0].url,
+        machines[0].direct_port == 0
+            ? ""
+            : Format(", and log in to each at its own address and port {} to learn which one leads",
+                     machines[0].direct_port)));
   }
   for (const Machine& machine : machines) {
     if (machine.url.empty()) continue;
-    actions->push_back("reach " + machine.Title() + " through " + machine.url +
-                       (machine.url_is_checked ? "" : " (UNCHECKED: by the order of the URLs)"));
+    actions->push_back(
+        Format("reach {} through {}{}", machine.Title(), machine.url,
+               machine.url_is_checked ? "" : " (UNCHECKED: by the order of the URLs)"));
   }
 }
 
 }  // namespace
 
-std::string KeepPossibleFaults(const std::function<std::string(const FaultInfo&)>& why_not,
-                               TestOptions* options) {
+Status KeepPossibleFaults(const FaultCheck& check, TestOptions* options) {
   const std::vector<std::string> named = FaultsByName(*options);
   std::map<std::string, std::vector<std::string>> left_out;  // by the reason
   std::vector<std::string> kept;
   for (const std::string& word : options->nemesis) {
     const FaultInfo* fault = ResolveFault(word);
-    const std::string why = fault != nullptr ? why_not(*fault) : "";
+    const std::string why = fault != nullptr ? check(*fault).error_or("") : "";
     if (!why.empty() && std::ranges::contains(named, word)) {
-      return "the fault " + word + " is impossible on this cluster: " + why;
+      return std::unexpected(Format("the fault {} is impossible on this cluster: {}", word, why));
     }
     (why.empty() ? kept : left_out[why]).push_back(word);
   }
   for (const auto& [why, faults] : left_out) {
-    if (kept.empty()) return "none of the faults is possible on this cluster: " + why;
-    options->warnings.push_back(Join(faults) + (faults.size() > 1 ? " are" : " is") +
-                                " left out: " + why);
+    if (kept.empty())
+      return std::unexpected(Format("none of the faults is possible on this cluster: {}", why));
+    options->warnings.push_back(
+        Format("{} {} left out: {}", Join(faults), faults.size() > 1 ? "are" : "is", why));
   }
   options->nemesis = kept;
-  return "";
+  return {};
 }
 
-ClusterFile WithNeedsOfFaults(const ClusterFile& file, const std::vector<std::string>& faults) {
+ClusterFile WithNeedsOfFaults(const ClusterFile& file, const FaultRows& faults) {
   return WithPodNeeds(file, NeedsOfFaults(faults));
 }
 
@@ -109,8 +108,8 @@ ClusterFile FirstMachines(const TestOptions& options) {
   ClusterFile file = MachinesOfStore(options);
   const int nodes = options.nodes;
   if (nodes > std::ssize(file.machines)) {
-    throw UsageError("this needs " + std::to_string(nodes) + " nodes, and " +
-                     options.cluster.string() + " names " + std::to_string(file.machines.size()));
+    throw UsageError(Format("this needs {} nodes, and {} names {}", nodes, options.cluster.string(),
+                            file.machines.size()));
   }
   file.machines.resize(nodes);
   return file;
@@ -132,7 +131,7 @@ std::vector<NodeRole> RolesOfRun(const TargetInfo& target, const TestOptions& op
 
 ClusterFile WithMembers(ClusterFile file, const TestOptions& options) {
   for (Machine& member : std::exchange(file.members, {})) {
-    member.name = "n" + std::to_string(file.machines.size() + file.peers.size() + 1);
+    member.name = Format("n{}", file.machines.size() + file.peers.size() + 1);
     const auto named = [&member](const std::string& word) {
       const RequestedFault requested(word);
       return requested.shape == member.role && FindFault(requested.fault)->package != "network";
@@ -143,13 +142,17 @@ ClusterFile WithMembers(ClusterFile file, const TestOptions& options) {
   return file;
 }
 
-std::string WhyNotWhileRunning(const FaultInfo& fault) {
-  if (fault.Has(kSparesRunningStore)) return "";
+Status CheckSparesRunningStore(const FaultInfo& fault) {
+  if (fault.Has(kSparesRunningStore)) return {};
   const std::string running = "the store is running already, and ";
-  if (fault.needs == "FUSE") return running + "only a server that Cleave starts gets a faulty disk";
-  if (StrikesAtPoints(fault)) return running + "Cleave sees only the calls of its own servers";
-  if (fault.strikes == Strikes::kClocks) return running + "Cleave never sets a machine's clock";
-  return running + "Cleave risks only the data and options of a store that it has made";
+  if (fault.needs == "FUSE")
+    return std::unexpected(running + "only a server that Cleave starts gets a faulty disk");
+  if (StrikesAtPoints(fault))
+    return std::unexpected(running + "Cleave sees only the calls of its own servers");
+  if (fault.strikes == Strikes::kClocks)
+    return std::unexpected(running + "Cleave never sets a machine's clock");
+  return std::unexpected(running +
+                         "Cleave risks only the data and options of a store that it has made");
 }
 
 void TakeClusterFile(TestOptions* options) {
@@ -157,8 +160,8 @@ void TakeClusterFile(TestOptions* options) {
   const ClusterFile file = FirstMachines(*options);
   options->running = file.running();
   const std::string note =
-      "these containers are left alone, because the store does not answer in them: " +
-      Join(file.left_out);
+      Format("these containers are left alone, because the store does not answer in them: {}",
+             Join(file.left_out));
   if (!file.left_out.empty() && !std::ranges::contains(options->warnings, note)) {
     options->warnings.push_back(note);
   }
@@ -167,15 +170,17 @@ void TakeClusterFile(TestOptions* options) {
     throw UsageError("--capture is for local clusters: elsewhere it would record others' traffic");
   }
   if (!options->running && !options->connect.empty()) {
-    throw UsageError("--connect with --cluster needs \"running\" in " + options->cluster.string());
+    throw UsageError(
+        Format("--connect with --cluster needs \"running\" in {}", options->cluster.string()));
   }
   if (!options->running) return;
-  const std::string why = KeepPossibleFaults(WhyNotWhileRunning, options);
-  if (!why.empty()) throw UsageError(why);
+  const Status kept = KeepPossibleFaults(CheckSparesRunningStore, options);
+  if (!kept) throw UsageError(kept.error());
 }
 
 std::vector<std::string> ClusterActions(const ClusterFile& file, const std::string& server,
-                                        const std::vector<std::string>& faults) {
+                                        const std::vector<std::string>& words,
+                                        const FaultRows& faults) {
   std::vector<std::string> actions;
   const bool pods = IsPod(file.machines[0]);
   // Without a server, `doctor` finds out which faults are possible, which takes all privileges.
@@ -185,18 +190,16 @@ std::vector<std::string> ClusterActions(const ClusterFile& file, const std::stri
   if (!pods) std::ranges::transform(file.machines, std::back_inserter(actions), AgentAction);
   if (!file.running() && !server.empty()) {
     actions.push_back(
-        "start " + server + " there, with its data in that folder" +
-        (file.machines[0].private_network ? "" : " and its ports closed to other machines"));
+        Format("start {} there, with its data in that folder{}", server,
+               file.machines[0].private_network ? "" : " and its ports closed to other machines"));
   }
   AddUrlActions(file.machines, &actions);
   if (!file.open_question.empty()) actions.push_back(file.open_question);
   if (faults.empty()) return actions;
-  actions.push_back((file.running() ? "hit the running " : "hit ") + server +
-                    " with: " + Join(faults));
-  const auto has_package = [&faults](const char* package) {
-    return std::ranges::any_of(faults, [package](const std::string& word) {
-      return ResolveFault(word)->package == package;
-    });
+  actions.push_back(
+      Format("{} {} with: {}", file.running() ? "hit the running" : "hit", server, Join(words)));
+  const auto has_package = [&faults](const std::string& package) {
+    return std::ranges::contains(faults, package, &FaultInfo::package);
   };
   if (file.running() && has_package("process")) {
     std::ranges::transform(file.machines, std::back_inserter(actions), SignalAction);
@@ -212,64 +215,65 @@ std::vector<std::string> ClusterActions(const ClusterFile& file, const std::stri
 std::vector<std::string> ClusterActions(const Plan& plan) {
   const TestOptions& options = plan.options;
   if (!OnMachines(options)) return {};
-  std::vector<std::string> faults = options.nemesis;
-  std::erase_if(faults,
-                [](const std::string& word) { return WorksOnController(*ResolveFault(word)); });
+  std::vector<std::string> words = options.nemesis;
+  std::erase_if(words, [](const auto& word) { return WorksOnController(*ResolveFault(word)); });
+  FaultRows faults = plan.faults;
+  std::erase_if(faults, [](const FaultInfo* row) { return WorksOnController(*row); });
   std::vector<std::string> actions =
-      ClusterActions(MachinesOfPlan(plan), plan.target->name, faults);
+      ClusterActions(MachinesOfPlan(plan), plan.target->name, words, faults);
   const ClusterFile whole = WithMembers(MachinesOfPlan(plan), options);
   for (const Machine& member : whole.machines) {
     if (member.role.empty()) continue;
-    actions.push_back(
-        (IsPod(member) ? "add such a container to " + member.Title() : AgentAction(member)) +
-        ": Cleave takes it for a " + member.role + ", and faults may hit " +
-        (member.spared ? "its links" : "it"));
+    actions.push_back(Format(
+        "{}: Cleave takes it for a {}, and faults may hit {}",
+        IsPod(member) ? Format("add such a container to {}", member.Title()) : AgentAction(member),
+        member.role, member.spared ? "its links" : "it"));
   }
   for (const Machine& peer : whole.peers) {
-    actions.push_back("let partitions cut pods off from " + peer.Title() +
-                      ", by rules in the pods");
+    actions.push_back(
+        Format("let partitions cut pods off from {}, by rules in the pods", peer.Title()));
   }
   return actions;
 }
 
 std::unique_ptr<RemoteCluster> ConnectFor(asio::io_context& io, const ClusterFile& file,
-                                          const std::vector<std::string>& faults) {
+                                          const FaultRows& faults) {
   std::vector<std::string> needs;
-  for (const std::string& word : faults) {
-    for (const std::string& need : MechanismsOf(word)) {
-      if (!file.running() && !std::ranges::contains(needs, need)) needs.push_back(need);
+  for (const FaultInfo* fault : faults) {
+    for (const std::string& need : {fault->needs, fault->also_needs}) {
+      if (need.empty() || file.running()) continue;
+      if (!std::ranges::contains(needs, need)) needs.push_back(need);
     }
   }
   return std::make_unique<RemoteCluster>(io, WithNeedsOfFaults(file, faults), needs);
 }
 
 std::vector<std::string> MechanismsOnMachines(const FaultInfo& fault) {
-  std::vector<std::string> names = {fault.package, fault.needs, "fault " + fault.name};
+  std::vector<std::string> names = {fault.package, fault.needs, Format("fault {}", fault.name)};
   if (fault.Has(kKillsServers)) names.emplace_back(kOfKills);
   if (fault.Has(kEndsServers)) names.emplace_back("restart");
   return names;
 }
 
-std::string WhyImpossibleOn(RemoteCluster& cluster, const FaultInfo& fault) {
-  if (WorksOnController(fault)) return "";
+Status CheckPossibleOn(RemoteCluster& cluster, const FaultInfo& fault) {
+  if (WorksOnController(fault)) return {};
   const Machine& first = cluster.machines().links.front()->machine();
-  if (fault.needs == kNeedsPods && !IsPod(first)) return kWhyNoPods;
-  const bool running = !first.running.is_null();
-  std::string why = running ? WhyNotWhileRunning(fault) : "";
+  if (fault.needs == kNeedsPods && !IsPod(first)) return std::unexpected(kWhyNoPods);
+  if (Status spares = CheckSparesRunningStore(fault); !spares && !first.running.is_null())
+    return spares;
   for (const std::string& mechanism : MechanismsOnMachines(fault)) {
-    if (why.empty()) why = cluster.WhyNot(mechanism);
+    if (const std::string why = cluster.WhyNot(mechanism); !why.empty())
+      return std::unexpected(why);
   }
-  return why;
+  return {};
 }
 
-void KeepFaultsOn(RemoteCluster& cluster,
-                  const std::function<std::string(const FaultInfo&)>& why_not, Plan* plan) {
+void KeepFaultsOn(RemoteCluster& cluster, const FaultCheck& check, Plan* plan) {
   TestOptions& options = plan->options;
   const size_t known = options.warnings.size();
-  const std::string why = KeepPossibleFaults(why_not, &options);
-  if (!why.empty()) {
+  if (const Status kept = KeepPossibleFaults(check, &options); !kept) {
     cluster.Close();
-    throw std::runtime_error(why);
+    throw std::runtime_error(kept.error());
   }
   ResolveFaults(plan);
   for (size_t i = known; i < options.warnings.size() && !plan->brief; ++i) {
@@ -280,11 +284,9 @@ void KeepFaultsOn(RemoteCluster& cluster,
 std::unique_ptr<RemoteCluster> ConnectCluster(asio::io_context& io, Plan* plan) {
   const TestOptions& options = plan->options;
   if (!OnMachines(options)) return nullptr;
-  const auto words = plan->faults | std::views::transform(&FaultInfo::Word);
-  auto cluster = ConnectFor(io, WithMembers(MachinesOfPlan(*plan), options),
-                            std::ranges::to<std::vector>(words));
+  auto cluster = ConnectFor(io, WithMembers(MachinesOfPlan(*plan), options), plan->faults);
   KeepFaultsOn(
-      *cluster, [&](const FaultInfo& fault) { return WhyImpossibleOn(*cluster, fault); }, plan);
+      *cluster, [&](const FaultInfo& fault) { return CheckPossibleOn(*cluster, fault); }, plan);
   return cluster;
 }
 

@@ -5,25 +5,27 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/status.h"
 #include "harness/cluster/remote/remote_cluster.h"
 #include "harness/plan/plan.h"
-#include "harness/run/fault.h"
+#include "nemesis/registry.h"
 
 namespace cleave {
 
 /// Reads each file once, because it may be a pipe.
 const ClusterFile& ClusterFileAt(const std::filesystem::path& path);
 
-/// "" if the fault can strike a store that Cleave has not started.
-std::string WhyNotWhileRunning(const FaultInfo& fault);
+/// Whether the fault can strike a store that Cleave has not started.
+Status CheckSparesRunningStore(const FaultInfo& fault);
 
-/// Leaves out the faults of packages for which `why_not` has a reason, with a warning. Returns why
-/// the run is impossible, or "".
-std::string KeepPossibleFaults(const std::function<std::string(const FaultInfo&)>& why_not,
-                               TestOptions* options);
+using FaultCheck = std::function<Status(const FaultInfo&)>;
+
+/// Leaves out the faults of packages that fail the check, with a warning. Fails if the run is
+/// impossible.
+Status KeepPossibleFaults(const FaultCheck& check, TestOptions* options);
 
 /// Tells pods what these faults need.
-ClusterFile WithNeedsOfFaults(const ClusterFile& file, const std::vector<std::string>& faults);
+ClusterFile WithNeedsOfFaults(const ClusterFile& file, const FaultRows& faults);
 
 /// A step of MakePlan, which changes no machine. Throws UsageError if options and file do not fit.
 void TakeClusterFile(TestOptions* options);
@@ -43,22 +45,22 @@ ClusterFile WithMembers(ClusterFile file, const TestOptions& options);
 /// For RequireConsent. The first is empty without --cluster.
 std::vector<std::string> ClusterActions(const Plan& plan);
 std::vector<std::string> ClusterActions(const ClusterFile& file, const std::string& server,
-                                        const std::vector<std::string>& faults);
+                                        const std::vector<std::string>& words,
+                                        const FaultRows& faults);
 
 /// Connects, with the disks and clocks that these faults need where they are possible.
 std::unique_ptr<RemoteCluster> ConnectFor(asio::io_context& io, const ClusterFile& file,
-                                          const std::vector<std::string>& faults);
+                                          const FaultRows& faults);
 
 /// The names under which a machine may lack the fault, or a FaultRisk may concern it.
 std::vector<std::string> MechanismsOnMachines(const FaultInfo& fault);
 
-/// "" if all machines can inject the fault.
-std::string WhyImpossibleOn(RemoteCluster& cluster, const FaultInfo& fault);
+/// Whether all machines can inject the fault.
+Status CheckPossibleOn(RemoteCluster& cluster, const FaultInfo& fault);
 
 /// KeepPossibleFaults, which prints its notes. If the run is impossible, it closes the cluster and
 /// throws.
-void KeepFaultsOn(RemoteCluster& cluster,
-                  const std::function<std::string(const FaultInfo&)>& why_not, Plan* plan);
+void KeepFaultsOn(RemoteCluster& cluster, const FaultCheck& check, Plan* plan);
 
 /// Connects, and leaves out the faults of packages that are impossible there, with a note. Throws
 /// if a fault that was asked for by name is impossible. nullptr without --cluster.

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
+#include "harness/base/status.h"
 #include "harness/base/words.h"
 #include "harness/cluster/remote/kubernetes/pod_object.h"
 #include "harness/cluster/remote/look/fault_risk.h"
@@ -73,8 +75,9 @@ void WarnOfBootstrap(const SafetyAnswer& bootstrap, WayBack* way) {
   switch (bootstrap.kind()) {
     case SafetyAnswer::Kind::kYes:
       way->excuse = bootstrap.why();
-      return AddIfNew("end a majority of the nodes, and may LEAVE THE STORE DOWN: " + way->excuse,
-                      &way->actions);
+      return AddIfNew(
+          Format("end a majority of the nodes, and may LEAVE THE STORE DOWN: {}", way->excuse),
+          &way->actions);
     case SafetyAnswer::Kind::kCannotTell:
       return AddIfNew(
           OpenQuestion{"the store comes back after a majority has ended", bootstrap.why(),
@@ -98,8 +101,7 @@ std::string TakeRisks(const std::vector<FaultRisk>& risks, const ClusterFile& fi
     way->refused.try_emplace(
         fault.name,
         file.machines[risk.machine].Title() + ": " + risk.Refusal() +
-            (risk.of_majority ? "\n  take only a minority, or, " + std::string(kSayItReturns)
-                              : ""));
+            (risk.of_majority ? Format("\n  take only a minority, or, {}", kSayItReturns) : ""));
   }
   return doubt;
 }
@@ -126,11 +128,10 @@ WayBack FindWayBack(const Plan& plan) {
   WayBack way = ForeseeHarm(plan);
   if (!OnMachines(options) || !options.running) return way;
   const ClusterFile file =
-      WithNeedsOfFaults(WithMembers(FirstMachines(options), options), options.nemesis);
+      WithNeedsOfFaults(WithMembers(FirstMachines(options), options), plan.faults);
   std::vector<std::string> ending;
-  for (const std::string& word : options.nemesis) {
-    const FaultInfo& fault = *ResolveFault(word);
-    if (MayEndServers(fault, file)) AddIfNew(fault.name, &ending);
+  for (const FaultInfo* fault : plan.faults) {
+    if (MayEndServers(*fault, file)) AddIfNew(fault->name, &ending);
   }
   if (ending.empty()) return way;
   std::vector<FaultRisk> risks = LookAtSettings(file);
@@ -153,19 +154,17 @@ WayBack FindWayBack(const Plan& plan) {
     limited[doubt].push_back(fault);
   }
   for (const auto& [why, names] : limited) {
-    way.actions.push_back("keep " + Join(names) +
-                          " to a minority of the nodes, because more may not come back: " + why);
+    way.actions.push_back(
+        Format("keep {} to a minority of the nodes, because more may not come back: {}",
+               Join(names), why));
   }
   return way;
 }
 
 void KeepWayBack(Plan* plan) {
   const WayBack& way = plan->way_back = FindWayBack(*plan);
-  const auto refusal = [&way](const FaultInfo& fault) {
-    return way.refused.contains(fault.name) ? way.refused.at(fault.name) : "";
-  };
-  const std::string why = KeepPossibleFaults(refusal, &plan->options);
-  if (!why.empty()) throw std::runtime_error(why);
+  const Status kept = KeepPossibleFaults(std::bind_front(&WayBack::Allows, &way), &plan->options);
+  if (!kept) throw std::runtime_error(kept.error());
   ResolveFaults(plan);
   if (way.guarded.empty()) return;
   const auto target = std::make_shared<TargetInfo>(*plan->target);

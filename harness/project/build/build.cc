@@ -4,6 +4,7 @@
 #include <mutex>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/system_files.h"
 #include "harness/plan/plan_files.h"
@@ -72,13 +73,14 @@ void Build::Require() const {
   if (script == nullptr || script->account().error.empty()) return;
   const ScriptAccount& account = script->account();
   if (!account.build_failed || checkout.commit.empty()) throw ScriptFailure(account.error);
-  throw ScriptFailure("commit " + checkout.commit.substr(0, kDigitsOfCommit) +
-                      (checkout.edited ? " with edits: " : ": ") + account.error);
+  throw ScriptFailure(Format("commit {}{} {}", checkout.commit.substr(0, kDigitsOfCommit),
+                             checkout.edited ? " with edits:" : ":", account.error));
 }
 
 std::vector<std::string> Build::Warnings() const {
   std::vector<std::string> warnings = {script != nullptr ? script->account().warning : ""};
-  if (!checkout.problem.empty()) warnings.push_back("the run names no commit: " + checkout.problem);
+  if (!checkout.problem.empty())
+    warnings.push_back(Format("the run names no commit: {}", checkout.problem));
   std::erase(warnings, "");
   return warnings;
 }
@@ -100,12 +102,12 @@ std::string Build::ChangeSince(const Json& recorded) const {
     for (const auto& one : hashes.items()) {
       // A file that is no code has only the beginning of its hash there.
       if (!HashOf(one.key()).starts_with(TextAt(hashes, one.key())))
-        return one.key() + " has changed";
+        return Format("{} has changed", one.key());
     }
   }
   for (const auto& link : At(recorded, "links").items()) {
     if (std::error_code gone; link.value() != fs::canonical(link.key(), gone).string())
-      return "the link " + link.key() + " has changed";
+      return Format("the link {} has changed", link.key());
   }
   const std::string commit = TextAt(At(recorded, "git"), "commit");
   if (!commit.empty() && !checkout.commit.empty() && commit != checkout.commit)
@@ -115,7 +117,7 @@ std::string Build::ChangeSince(const Json& recorded) const {
   for (const auto& [name, copy] : project->files()) {
     const std::string path(name);
     if (copy.kind == FileArchive::File::kCode && !IsFileOfSystem(path) && !own.contains(path))
-      return path + " is new";
+      return Format("{} is new", path);
   }
   return "";
 }

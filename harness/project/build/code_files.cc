@@ -3,9 +3,9 @@
 
 #include <algorithm>
 #include <fstream>
-#include <sstream>
 
 #include "harness/base/read_file.h"
+#include "harness/base/split.h"
 
 namespace cleave {
 namespace {
@@ -49,13 +49,11 @@ CodeFiles CodeOfProcess(int pid, const CodeFiles& build) {
   std::error_code gone;
   CodeFiles files;
   const fs::path directory = read_symlink(process / "cwd", gone);
-  std::istringstream arguments(ContentOfFile(process / "cmdline"));
-  for (std::string word; std::getline(arguments, word, '\0');) {
+  for (const std::string& word : SplitAt(ContentOfFile(process / "cmdline"), '\0')) {
     files.insert((directory / word).lexically_normal());
   }
 
-  std::istringstream mappings(ContentOfFile(process / "maps"));
-  for (std::string line; std::getline(mappings, line);) {
+  for (const std::string& line : SplitLines(ContentOfFile(process / "maps"))) {
     const size_t path = line.find('/');
     if (path == std::string::npos || !line.contains(" r-xp ")) continue;
     if (!IsLibraryOfSystem(line.substr(path))) files.insert(line.substr(path));
@@ -81,8 +79,7 @@ std::set<std::string> WordsOfCommands(const Json& commands) {
       return std::string_view("\"'`;&|()=,").contains(c);
     };
     std::ranges::replace_if(text, separates, ' ');
-    std::istringstream parts(text);
-    for (std::string word; parts >> word;) words.insert(word);
+    for (const std::string& word : SplitWords(text)) words.insert(word);
   }
   return words;
 }

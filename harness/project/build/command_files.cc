@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "harness/base/child_process.h"
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 #include "harness/base/system_files.h"
 #include "harness/base/words.h"
@@ -126,7 +127,7 @@ void CommandFiles::RecordBuild(const Checkout& checkout, Json* test) {
 CodeFiles CommandFiles::RecordTest(const CodeFiles& store, CodeFiles opened, Json* test) {
   After(RecordedCommand::kCheck);
   opened.insert_range(opened_);
-  CodeFiles files = FilesOfLine(Join({options_.setup, options_.run, options_.check}, "\n"),
+  CodeFiles files = FilesOfLine(Format("{}\n{}\n{}", options_.setup, options_.run, options_.check),
                                 options_.folder, opened, Owner::kTest);
   if (files.empty()) return files;
   for (const auto& file : FilesNamedBy(options_.check, options_.folder)) opened.erase(file);

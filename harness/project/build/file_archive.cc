@@ -10,6 +10,7 @@
 #include <cstring>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/read_file.h"
 #include "harness/base/sparse_copy.h"
@@ -65,7 +66,7 @@ ScopedFd FileArchive::Inherited(const std::string& key) {
 void FileArchive::Share(const std::string& key) const {
   Json links = TryParseJson(EnvironmentVariable(kArchivesVariable));
   if (!links.is_object()) links = Json::object();
-  links[key] = "/proc/" + std::to_string(getpid()) + "/fd/" + std::to_string(archive_.get());
+  links[key] = Format("/proc/{}/fd/{}", getpid(), archive_.get());
   setenv(kArchivesVariable, DumpJson(links).c_str(), 1);
 }
 

@@ -11,6 +11,7 @@
 #include <sstream>
 #include <vector>
 
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 #include "targets/common/cache.h"
 
@@ -58,7 +59,7 @@ std::string Sha256OfFile(const std::filesystem::path& file) {
   struct stat status = {};
   if (stat(file.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return "";
   const std::filesystem::path entry =
-      CachePath("hashes/" + std::to_string(status.st_dev) + "-" + std::to_string(status.st_ino));
+      CachePath(Format("hashes/{}-{}", status.st_dev, status.st_ino));
   const std::string stamp = StampOfFile(status), known = ContentOfFile(entry);
   // Another run may be writing the entry, and then it is too short.
   if (known.starts_with(stamp) && known.size() == stamp.size() + 2 * kSha256Bytes) {

@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 
 namespace cleave {
@@ -50,14 +51,14 @@ KeySides SidesOfKeys(const Json& description, std::map<std::string, std::string>
     const std::string text = DumpJson(entry);
     for (const auto& [name, value] : flags) {
       if (!text.contains("{" + name + "}")) continue;
-      entry.push_back(name + "=" + value);
+      entry.push_back(Format("{}={}", name, value));
       used.insert(name);
     }
   }
   // A setting without a placeholder, such as the release, chooses the store.
   for (const auto& [name, value] : flags) {
     if (!used.contains(name)) {
-      sides.store["settings"].push_back(name + "=" + value);
+      sides.store["settings"].push_back(Format("{}={}", name, value));
     }
   }
   return sides;

@@ -11,6 +11,7 @@
 
 #include "harness/base/environment.h"
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 #include "harness/run/nodes/private_files.h"
 #include "targets/common/cache.h"
@@ -68,7 +69,7 @@ ProjectFiles ListProject(const fs::path& target_file, const Json& description,
     const std::unique_ptr<DIR, int (*)(DIR*)> listing(opendir(folder.c_str()), closedir);
     for (const dirent* entry = nullptr; listing && (entry = readdir(listing.get())); ++entries) {
       const std::string_view name = entry->d_name;
-      const std::string path = folder + "/" + entry->d_name;
+      const std::string path = Format("{}/{}", folder, entry->d_name);
       struct stat file = {};
       if (name == "." || name == ".." || lstat(path.c_str(), &file) != 0) continue;
       if (S_ISDIR(file.st_mode) && !only_top) {

@@ -31,7 +31,7 @@ ProjectReads::ProjectReads(const Build& build, const fs::path& top) : build_(bui
     for (const std::string& file : build.script->account().emptied)
       emptied_folders_.insert(fs::path(file).parent_path());
     for (const fs::path& folder : folders_) emptied_folders_.erase(folder);
-    folders_.insert(folders_.end(), emptied_folders_.begin(), emptied_folders_.end());
+    folders_.append_range(emptied_folders_);
   }
   of_start_ = opened_;
   if (build.private_files) return;

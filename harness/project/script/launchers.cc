@@ -3,6 +3,7 @@
 
 #include <re2/re2.h>
 
+#include "harness/base/format.h"
 #include "reports/facts.h"
 
 namespace cleave {
@@ -36,26 +37,27 @@ std::string LinesOfProgram(const ScriptProgram& program, const FirstOptions& lef
   }
   const std::vector<std::string> arguments(program.words.begin() + 1, program.words.end());
   if (wrapper.empty()) wrapper = {"-a", program.words.front()};
-  lines += "exec " + CommandLine(wrapper) + " " + CommandLine({program.file}) + " " +
-           CommandLine(WithoutFirstOptions(arguments, left_out));
-  if (!program.input.empty()) lines += " < <(" + CommandLine({"printf", "%s", program.input}) + ")";
+  lines += Format("exec {} {} {}", CommandLine(wrapper), CommandLine({program.file}),
+                  CommandLine(WithoutFirstOptions(arguments, left_out)));
+  if (!program.input.empty())
+    lines += Format(" < <({})", CommandLine({"printf", "%s", program.input}));
   return lines + "\n";
 }
 
 /// For a call that may fail or hang. The pauses and the limit of each try are seconds.
 std::string ThreeTries(const ScriptProgram& call, const std::string& pauses,
                        const std::string& limit, const std::string& excuse) {
-  return "for pause in " + pauses + "; do sleep $pause; (" +
-         LinesOfProgram(call, {}, {"/usr/bin/timeout", "-k", "1", limit}) +
-         ") >&2 && break; done || " + CommandLine({"echo", excuse}) + " >&2\n";
+  return Format("for pause in {}; do sleep $pause; ({}) >&2 && break; done || {} >&2\n", pauses,
+                LinesOfProgram(call, {}, {"/usr/bin/timeout", "-k", "1", limit}),
+                CommandLine({"echo", excuse}));
 }
 
 }  // namespace
 
 std::string LauncherOfServer(const ScriptProgram& server, const FirstOptions& first) {
-  const std::string start = "if [ \"$1\" ]; then\n" + LinesOfProgram(server, {}) + "else\n" +
-                            LinesOfProgram(server, first) + "fi\n";
-  return server.detaches ? "(" + start + ")" + kAwaitDetached + "\n" : start;
+  const std::string start = Format("if [ \"$1\" ]; then\n{}else\n{}fi\n",
+                                   LinesOfProgram(server, {}), LinesOfProgram(server, first));
+  return server.detaches ? Format("({}){}\n", start, kAwaitDetached) : start;
 }
 
 std::string LauncherOfCalls(const std::vector<ScriptProgram>& calls, bool keeps_data) {
@@ -67,12 +69,12 @@ std::string LauncherOfCalls(const std::vector<ScriptProgram>& calls, bool keeps_
                           "That failure is harmless if the kept data has the effect of the call.");
     } else if (call.failed) {
       // It may start a JVM, but all tries must fit into the time of a start.
-      lines += "sleep " + std::to_string(call.pause) + "; " +
-               ThreeTries(call, "0 1 1", "20", "That call has failed in the script too.");
+      lines += Format("sleep {}; {}", call.pause,
+                      ThreeTries(call, "0 1 1", "20", "That call has failed in the script too."));
     } else {
       // A call that comes too early may be refused and yet exit with 0, so the pauses are kept.
-      lines += "sleep " + std::to_string(call.pause) + "; until (" + LinesOfProgram(call, {}) +
-               ") >&2; do sleep 1; done\n";
+      lines += Format("sleep {}; until ({}) >&2; do sleep 1; done\n", call.pause,
+                      LinesOfProgram(call, {}));
     }
   }
   return lines + "exec \"$@\"\n";

@@ -8,8 +8,8 @@
 #include <iostream>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/shared_text.h"
-#include "harness/base/words.h"
 #include "harness/base/write_file.h"
 #include "harness/cluster/processes/private_namespaces.h"
 #include "harness/cluster/processes/relay_signals.h"
@@ -123,9 +123,10 @@ std::vector<size_t> ServersOfNodes(const UserDescription& file, const ScriptAcco
   if (servers.size() == ports.size() && servers.size() == account.servers.size()) return servers;
   Json listening = Json::array();
   for (const ScriptProgram& server : account.servers) listening.push_back(server.ports);
-  throw ScriptFailure(file.file.string() + ": the script's servers listen on " +
-                      DumpJson(listening) + ", and \"ports\" has " + DumpJson(ports) +
-                      ". Give it one port of each server, or run `cleave init` again");
+  throw ScriptFailure(
+      Format("{}: the script's servers listen on {}, and \"ports\" has {}. Give it one port of "
+             "each server, or run `cleave init` again",
+             file.file.string(), DumpJson(listening), DumpJson(ports)));
 }
 
 }  // namespace
@@ -154,14 +155,14 @@ void UnpackScript(const Build& build, const fs::path& folder, PrivateFiles* view
   const ScriptAccount& account = result->account();
   std::map<std::string, std::string> parts;  // by node
   for (const size_t server : ServersOfNodes(*build.file, account)) {
-    const std::string node = "n" + std::to_string(parts.size() + 1);
+    const std::string node = Format("n{}", parts.size() + 1);
     WriteFile(folder / node, LauncherOfServer(account.servers[server], script.first));
     parts[node] = ScriptRecord::PartOf(server);
   }
   WriteFile(folder / kCallsLauncher, LauncherOfCalls(account.calls, script.keeps_data));
   view->made = folder / "shared";
   result->archive().Unpack(view->made, ScriptRecord::kShared);
-  view->data.insert(view->data.end(), account.hidden.begin(), account.hidden.end());
+  view->data.append_range(account.hidden);
   view->plant_data = [result, parts](const std::string& node, const fs::path& root) {
     if (parts.contains(node)) result->archive().Unpack(root, parts.at(node));
   };

@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/cluster/view/view_mounts.h"
 #include "harness/project/build/code_files.h"
@@ -27,7 +28,7 @@ ScriptProgram ProgramOfScript(const SeenProgram& seen) {
   ScriptProgram program = {seen.folder, seen.RunsAsScript() ? seen.words[0] : seen.file.string(),
                            seen.input, seen.words};
   for (const auto& [name, value] : seen.variables)
-    program.variables.push_back(Join({name, value}, "="));
+    program.variables.push_back(Format("{}={}", name, value));
   return program;
 }
 
@@ -49,29 +50,33 @@ std::set<std::string> FilesReadByScript(const SeenStart& seen) {
 /// A script that has failed or is not done may have left another cluster than its author thinks.
 std::string WarningOnExit(const SeenStart& seen, const FailedStep& failed,
                           const std::vector<std::string>& may_fail) {
-  const auto name = [&seen](int program) { return "`" + seen.programs[program].words[0] + "`"; };
+  const auto name = [&seen](int program) {
+    return Format("`{}`", seen.programs[program].words[0]);
+  };
   if (!failed.program.empty()) {
-    return "the start script went on after `" + failed.program + "` had failed, so this may test " +
-           "an old build. Begin the script with `set -e`, or list that program in \"may_fail\". " +
-           EndOfOutput(seen, kShownOutputOfScript);
+    return Format(
+        "the start script went on after `{}` had failed, so this may test an old build. Begin the "
+        "script with `set -e`, or list that program in \"may_fail\". {}",
+        failed.program, EndOfOutput(seen, kShownOutputOfScript));
   }
   for (const ScriptCall& call : CallsOfScript(seen).calls) {
     const std::vector<std::string>& words = seen.programs[call.program].words;
     if (call.outcome != ScriptCall::kFailed || IsListed(words[0], may_fail)) continue;
-    return "the start script went on after its call `" + Join(words, " ") +
-           "` had failed, so the cluster may be incomplete. If that is harmless, list the " +
-           "program in \"may_fail\"";
+    return Format(
+        "the start script went on after its call `{}` had failed, so the cluster may be "
+        "incomplete. If that is harmless, list the program in \"may_fail\"",
+        Join(words, " "));
   }
   for (const int program : seen.unfinished) {
     if (seen.StartsServer(program)) continue;
-    return "the start script still ran " + name(program) +
-           ", so the test lacks whatever follows that";
+    return Format("the start script still ran {}, so the test lacks whatever follows that",
+                  name(program));
   }
   for (const SeenProgram& program : seen.programs) {
     const int status = program.status.value_or(0);
     if (program.parent >= 0 || !WIFEXITED(status) || status == 0) continue;
-    return "the start script has exited with " + std::to_string(WEXITSTATUS(status)) +
-           ", so the cluster may be incomplete. " + EndOfOutput(seen, kShownOutputOfScript);
+    return Format("the start script has exited with {}, so the cluster may be incomplete. {}",
+                  WEXITSTATUS(status), EndOfOutput(seen, kShownOutputOfScript));
   }
   return "";
 }
@@ -102,10 +107,11 @@ class ScriptRecorder {
       program.ports.assign(server.ports.begin(), server.ports.end());
       program.detaches = seen.status == 0;
       const fs::path& path = seen.executable;
-      if (seen.is_gone) throw std::runtime_error("the script removes its server " + path.string());
+      if (seen.is_gone)
+        throw std::runtime_error(Format("the script removes its server {}", path.string()));
       if (!IsTemporary(path)) continue;
       const std::string number = std::to_string(account_.servers.size());
-      account_.temporary["server-" + number + "/" + path.filename().string()] = path;
+      account_.temporary[Format("server-{}/{}", number, path.filename().string())] = path;
       if (!added_.contains(ScriptRecord::kShared + path.native())) Replace(path, SourceOf(path));
     }
     for (const ScriptCall& call : CallsOfScript(seen_).calls) {
@@ -117,7 +123,8 @@ class ScriptRecorder {
 
   void Replace(const std::string& name, const fs::path& other) {
     const fs::path path = account_.temporary.contains(name) ? account_.temporary.at(name) : name;
-    if (path.is_relative()) throw std::runtime_error("the script no longer builds " + name);
+    if (path.is_relative())
+      throw std::runtime_error(Format("the script no longer builds {}", name));
     archive_.AddCopy(NewName(ScriptRecord::kShared, path), canonical(other), true);
     account_.hidden.push_back(path);
   }
@@ -186,21 +193,21 @@ void RecordScript(WatchedLines watched, const std::map<std::string, std::string>
     AddSecret(value);
     account.secrets.push_back(value);
   }
-  account.error = WhyNotStarted(seen, watched);
+  account.error = CheckStarted(seen, watched).error_or("");
   if (const std::string program = ProgramThatRejectedCode(seen, fs::current_path());
       !program.empty() && !account.error.empty()) {
     constexpr size_t kShownOutputOfBuild = 1500;
     account.build_failed = true;
-    account.error = "`" + program + "` failed in the start script, so no server listens. " +
-                    EndOfOutput(seen, kShownOutputOfBuild);
+    account.error = Format("`{}` failed in the start script, so no server listens. {}", program,
+                           EndOfOutput(seen, kShownOutputOfBuild));
   }
   const FailedStep failed = FindFailedStep(seen, fs::current_path(), watched.may_fail);
   if (account.error.empty() && failed.is_build) {
     account.build_failed = true;
-    account.error = "the start script went on after `" + failed.program +
-                    "` had failed, so a run would test an old build. If that program builds " +
-                    "nothing, list it in \"may_fail\" of \"script\". " +
-                    EndOfOutput(seen, kShownOutputOfScript);
+    account.error = Format(
+        "the start script went on after `{}` had failed, so a run would test an old build. If that "
+        "program builds nothing, list it in \"may_fail\" of \"script\". {}",
+        failed.program, EndOfOutput(seen, kShownOutputOfScript));
   }
   account.warning = WarningOnExit(seen, failed, watched.may_fail);
   account.read = FilesReadByScript(seen);

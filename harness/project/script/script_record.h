@@ -4,6 +4,7 @@
 #include <memory>
 #include <stdexcept>
 
+#include "harness/base/format.h"
 #include "harness/project/build/file_archive.h"
 #include "harness/project/script/seen_program.h"
 
@@ -40,7 +41,7 @@ class ScriptRecord {
  public:
   /// The parts of the archive. Each has files under their whole paths.
   static constexpr const char* kShared = "/shared";
-  static std::string PartOf(size_t server) { return "/" + std::to_string(server); }
+  static std::string PartOf(size_t server) { return Format("/{}", server); }
   static void AddAccount(const ScriptAccount& account, FileArchive* archive);
 
   /// The archive must have an account. Its secrets are hidden from now on.

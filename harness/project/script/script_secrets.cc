@@ -4,9 +4,9 @@
 #include <re2/re2.h>
 
 #include <algorithm>
-#include <format>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 #include "harness/record/logins/secrets.h"
 #include "targets/described/dot_env.h"
@@ -34,7 +34,7 @@ bool MayBeSecret(const std::string& value, const std::set<int>& ports) {
   static const RE2 kAddresses(
       R"((?:(?:\w+=)?(?:\w+://)?(?:localhost|127\.[\d.]+|0\.0\.0\.0)(?::\d+[\w/.-]*)?,?)+)");
   std::string rest = value + ",";
-  for (const int port : ports) RE2::Replace(&rest, std::format(R"(\b{},)", port), "");
+  for (const int port : ports) RE2::Replace(&rest, Format(R"(\b{},)", port), "");
   std::error_code none;
   return !rest.empty() && !RE2::FullMatch(value, kAddresses) &&
          !std::filesystem::exists(value, none);

@@ -20,7 +20,9 @@
 #include <cstring>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
+#include "harness/base/split.h"
 #include "harness/base/unprivileged.h"
 #include "harness/cluster/processes/machine_guards.h"
 #include "harness/run/nodes/kernel_settings.h"
@@ -142,7 +144,7 @@ fs::path PathOfTracee(pid_t pid, uint64_t address) {
 
 /// The path that execve(2) got. See getauxval(3).
 fs::path ExecutedByTracee(pid_t pid) {
-  std::ifstream entries("/proc/" + std::to_string(pid) + "/auxv", std::ios::binary);
+  std::ifstream entries(Format("/proc/{}/auxv", pid), std::ios::binary);
   for (ElfW(auxv_t) entry; entries.read(reinterpret_cast<char*>(&entry), sizeof entry);) {
     if (entry.a_type == AT_EXECFN) return PathOfTracee(pid, entry.a_un.a_val);
   }
@@ -151,14 +153,11 @@ fs::path ExecutedByTracee(pid_t pid) {
 
 fs::path LinkOfTracee(pid_t pid, const std::string& name) {
   std::error_code gone;
-  return fs::read_symlink("/proc/" + std::to_string(pid) + "/" + name, gone);
+  return fs::read_symlink(Format("/proc/{}/{}", pid, name), gone);
 }
 
 std::vector<std::string> ListOfTracee(pid_t pid, const char* name) {
-  std::istringstream text(ContentOfFile("/proc/" + std::to_string(pid) + "/" + name));
-  std::vector<std::string> list;
-  for (std::string word; std::getline(text, word, '\0');) list.push_back(word);
-  return list;
+  return SplitAt(ContentOfFile(Format("/proc/{}/{}", pid, name)), '\0');
 }
 
 sigset_t SignalOfChildren() {
@@ -298,7 +297,7 @@ void TracedShell::NoteCall(pid_t pid) {
     fs::path path = PathOfTracee(pid, arguments[call.path]);
     const int at = call.at_folder ? static_cast<int>(arguments[call.path - 1]) : AT_FDCWD;
     if (path.is_relative())
-      path = LinkOfTracee(pid, at == AT_FDCWD ? "cwd" : "fd/" + std::to_string(at)) / path;
+      path = LinkOfTracee(pid, at == AT_FDCWD ? "cwd" : Format("fd/{}", at)) / path;
     path = (path / "").lexically_normal().parent_path();
     // With O_TMPFILE, the path is that of a folder which stays as it is.
     const uint64_t flags =
@@ -320,7 +319,7 @@ void TracedShell::NoteCall(pid_t pid) {
 void TracedShell::NoteFile(int program, const fs::path& path, bool writes) {
   SeenProgram& seen = programs_[program];
   if (seen.opened.insert(path).second && writers_.contains(path)) {
-    const fs::path inside = Proc() + "/root" + path.native();
+    const fs::path inside = Format("{}/root{}", Proc(), path.native());
     std::error_code irregular;
     HandedFile file = {writers_[path]};
     if (file_size(inside, irregular) <= kLongestHandedText) file.text = ContentOfFile(inside);
@@ -339,7 +338,7 @@ void TracedShell::NoteEdit(int program, const fs::path& named, bool makes_folder
   const ScopedFd folder(static_cast<int>(
       syscall(SYS_openat2, root.get(), named.parent_path().c_str(), &how, sizeof how)));
   if (folder.get() < 0) return;
-  const fs::path link = "/proc/self/fd/" + std::to_string(folder.get());
+  const fs::path link = Format("/proc/self/fd/{}", folder.get());
   const fs::path inside = link / named.filename();
   std::error_code gone;
   FileEdit edit = {program, read_symlink(link, gone) / named.filename()};

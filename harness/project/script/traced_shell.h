@@ -7,6 +7,7 @@
 
 #include <signal.h>
 
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/project/script/seen_program.h"
 
@@ -35,7 +36,7 @@ class TracedShell {
   /// The program of each thread that lives.
   const std::map<pid_t, int>& threads() const { return threads_; }
   /// The folder in /proc that shows the files and the network of the processes.
-  std::string Proc() const { return "/proc/" + std::to_string(first_); }
+  std::string Proc() const { return Format("/proc/{}", first_); }
 
  private:
   void Handle(pid_t pid, int status);

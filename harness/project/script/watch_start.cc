@@ -10,7 +10,10 @@
 #include "harness/base/child_mounts.h"
 #include "harness/base/environment.h"
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
+#include "harness/base/split.h"
+#include "harness/base/status.h"
 #include "harness/base/suggest.h"
 #include "harness/cluster/network/local_network.h"
 #include "harness/cluster/view/file_view.h"
@@ -33,7 +36,7 @@ enum class ThreadState : uint8_t {
 };
 
 ThreadState StateOfThread(pid_t pid) {
-  const std::string proc = "/proc/" + std::to_string(pid);
+  const std::string proc = Format("/proc/{}", pid);
   std::istringstream state(ContentOfFile(proc + "/syscall"));
   int64_t call = 0, first = 0;
   if (!(state >> call)) return ThreadState::kRuns;
@@ -43,7 +46,7 @@ ThreadState StateOfThread(pid_t pid) {
   if (call == SYS_futex || call == SYS_epoll_pwait) return ThreadState::kIdle;
   if (call != SYS_read || !(state >> std::hex >> first)) return ThreadState::kSleeps;
   std::error_code closed;
-  const bool of_server = fs::is_socket(proc + "/fd/" + std::to_string(first), closed);
+  const bool of_server = fs::is_socket(Format("{}/fd/{}", proc, first), closed);
   return of_server ? ThreadState::kSleeps : ThreadState::kWaits;
 }
 
@@ -69,11 +72,12 @@ class StartWatcher {
       seen_.waited = std::chrono::floor<std::chrono::seconds>(WatchClock::now() - news_);
     for (SeenProgram& program : seen_.programs) {
       std::error_code none;
-      program.is_gone = !fs::exists(shell_.Proc() + "/root" + program.executable.native(), none);
+      program.is_gone =
+          !fs::exists(Format("{}/root{}", shell_.Proc(), program.executable.native()), none);
     }
     for (const SeenServer& server : seen_.servers) {
       SeenProgram& program = seen_.programs[server.program];
-      const std::string file = shell_.Proc() + "/root" + program.executable.native();
+      const std::string file = Format("{}/root{}", shell_.Proc(), program.executable.native());
       if (!watched_.knows_servers) program.content = std::hash<std::string>()(ContentOfFile(file));
     }
     QuoteLogsOfFailed();
@@ -133,13 +137,13 @@ class StartWatcher {
     std::set<fs::path> quoted;
     for (const SeenProgram& program : seen_.programs) {
       if (program.status.value_or(0) == 0 || program.errors == seen_.programs[0].errors) continue;
-      const fs::path log = shell_.Proc() + "/root" + program.errors.native();
+      const fs::path log = Format("{}/root{}", shell_.Proc(), program.errors.native());
       std::error_code none;
       if (!is_regular_file(log, none) || !quoted.insert(log).second) continue;
       const std::string text = ContentOfFile(log);
       if (text.empty()) continue;
-      seen_.output += program.errors.filename().string() + ": " +
-                      text.substr(text.size() - std::min(text.size(), kMostQuoted));
+      seen_.output += Format("{}: {}", program.errors.filename().string(),
+                             text.substr(text.size() - std::min(text.size(), kMostQuoted)));
     }
   }
 
@@ -188,15 +192,16 @@ class StartWatcher {
     const std::string table = shell_.Proc() + "/net/tcp";
     std::map<fs::path, std::pair<std::string, int>> places;
     for (const auto& socket : ParseSocketTable(ContentOfFile(table) + ContentOfFile(table + "6"))) {
-      if (socket.listens) places["socket:[" + socket.inode + "]"] = {socket.address, socket.port};
+      if (socket.listens)
+        places[Format("socket:[{}]", socket.inode)] = {socket.address, socket.port};
     }
     std::map<std::pair<std::string, int>, std::set<pid_t>> listeners;
     for (const auto& [pid, program] : shell_.threads()) {
       const bool is_process = syscall(SYS_tgkill, pid, pid, 0) == 0;
       if (program < 0 || !is_process) continue;
       std::error_code gone, closed;
-      for (fs::directory_iterator at("/proc/" + std::to_string(pid) + "/fd", gone), end;
-           !gone && at != end; at.increment(gone)) {
+      for (fs::directory_iterator at(Format("/proc/{}/fd", pid), gone), end; !gone && at != end;
+           at.increment(gone)) {
         const auto place = places.find(fs::read_symlink(*at, closed));
         if (place != places.end()) listeners[place->second].insert(pid);
       }
@@ -242,7 +247,7 @@ std::string WhatIsMissing(const SeenStart& seen, const WatchedLines& watched) {
     serving.insert(seen.programs[server.program].line);
   }
   for (const int port : watched.ports) {
-    if (!ports.contains(port)) return "no server listens on port " + std::to_string(port);
+    if (!ports.contains(port)) return Format("no server listens on port {}", port);
   }
   for (int i = 0; i < std::ssize(seen.programs); ++i) {
     const SeenProgram& program = seen.programs[i];
@@ -278,8 +283,7 @@ SeenStart WatchOnce(const WatchedLines& watched, const fs::path& scratch, const 
 
 void ResolvePathThroughRun() {
   std::vector<std::string> folders;
-  std::istringstream path(EnvironmentVariable("PATH"));
-  for (std::string folder; std::getline(path, folder, ':');) {
+  for (const std::string& folder : SplitAt(EnvironmentVariable("PATH"), ':')) {
     std::error_code none;
     const std::string real = std::filesystem::canonical(folder, none);
     folders.push_back(none || WhyHiddenFromNodes(folder).empty() ? folder : real);
@@ -296,36 +300,40 @@ SeenStart WatchStart(WatchedLines* watched, const fs::path& scratch, const FileK
   return WatchOnce(*watched, scratch, keep);
 }
 
-std::string WhyNotStarted(const SeenStart& seen, const WatchedLines& watched) {
+Status CheckStarted(const SeenStart& seen, const WatchedLines& watched) {
   constexpr size_t kShownOutput = 1500;
   const std::string missing = WhatIsMissing(seen, watched);
-  if (missing.empty()) return "";
+  if (missing.empty()) return {};
   std::set<int> listening;
   for (const SeenServer& server : seen.servers)
     listening.insert(server.ports.begin(), server.ports.end());
   std::set<int> ended = seen.past_ports;
   std::erase_if(ended, [&](int port) { return listening.contains(port); });
   std::vector<std::string> facts;
-  if (!listening.empty()) facts.push_back("Its servers listen on the ports " + DumpJson(listening));
+  if (!listening.empty())
+    facts.push_back(Format("Its servers listen on the ports {}", DumpJson(listening)));
   if (!ended.empty()) {
-    facts.push_back("Servers had listened on the ports " + DumpJson(ended) +
-                    ", but have ended. If the command stops them itself, leave that part out");
+    facts.push_back(
+        Format("Servers had listened on the ports {}, but have ended. If the command stops them "
+               "itself, leave that part out",
+               DumpJson(ended)));
   }
   if (seen.waited.count() > 0) {
-    facts.push_back("Cleave has stopped waiting after " + std::to_string(seen.waited.count()) +
-                    " s without news" +
-                    (watched.knows_servers ? R"(, which "start_timeout" can extend)" : ""));
+    facts.push_back(Format("Cleave has stopped waiting after {} s without news{}",
+                           seen.waited.count(),
+                           watched.knows_servers ? R"(, which "start_timeout" can extend)" : ""));
   }
   if (seen.past_ports.empty()) facts.emplace_back("It has run without the internet");
   const std::string advice = Join(facts, ". ");
-  return "after the start command, " + missing + ". " + advice + ". " +
-         EndOfOutput(seen, kShownOutput);
+  return std::unexpected(Format("after the start command, {}. {}. {}", missing, advice,
+                                EndOfOutput(seen, kShownOutput)));
 }
 
 std::string EndOfOutput(const SeenStart& seen, size_t bytes) {
   const std::string output = Redact(WithoutSecrets(seen.output));
   if (output.empty()) return "It has printed nothing.";
-  return "Its output ends with:\n" + output.substr(output.size() - std::min(output.size(), bytes));
+  return Format("Its output ends with:\n{}",
+                output.substr(output.size() - std::min(output.size(), bytes)));
 }
 
 }  // namespace cleave

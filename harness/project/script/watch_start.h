@@ -3,6 +3,7 @@
 
 #include <functional>
 
+#include "harness/base/status.h"
 #include "harness/project/script/seen_program.h"
 #include "harness/run/nodes/private_files.h"
 
@@ -36,8 +37,8 @@ SeenStart WatchStart(WatchedLines* watched, const std::filesystem::path& scratch
                      const FileKeeper& keep = nullptr);
 
 // These two hide the secrets that are known by then.
-/// "" if the lines have started all that they should.
-std::string WhyNotStarted(const SeenStart& seen, const WatchedLines& watched);
+/// Whether the lines have started all that they should.
+Status CheckStarted(const SeenStart& seen, const WatchedLines& watched);
 /// A sentence with the last bytes that the command has printed.
 std::string EndOfOutput(const SeenStart& seen, size_t bytes);
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/text.h"
 #include "harness/base/user_text.h"
@@ -27,7 +28,7 @@ std::vector<std::string> KnownPatterns(const std::vector<std::string>& words) {
     try {
       file.str(ReadUserText(word));
     } catch (const std::runtime_error& error) {
-      throw UsageError(std::string("--known: ") + error.what());
+      throw UsageError(Format("--known: {}", error.what()));
     }
     for (std::string line; std::getline(file, line);) {
       const std::string_view pattern = WithoutBlanksAround(line);
@@ -42,7 +43,7 @@ std::vector<std::string> KnownPatterns(const std::vector<std::string>& words) {
 }
 
 std::string IdOfCrash(const CrashFinding& finding) {
-  return kIdMark + AsId(finding.name + " " + finding.cause);
+  return kIdMark + AsId(Format("{} {}", finding.name, finding.cause));
 }
 
 bool IsAccepted(const CrashFinding& finding, const std::vector<std::string>& patterns) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/checks.h"
@@ -76,7 +77,7 @@ bool HasFamily(const SeenAnomaly& seen) { return RankOfFamily(seen) < std::size(
 std::string IdWithFeatures(const SeenAnomaly& seen, std::vector<std::string> features) {
   const bool cycle = AnomalyNamed(seen.name).Has(AnomalyInfo::kPhenomenon);
   std::ranges::sort(features);
-  return AsId((cycle ? "cycle" : seen.name) + " with " + Join(features, " and "));
+  return AsId(Format("{} with {}", cycle ? "cycle" : seen.name, Join(features, " and ")));
 }
 
 bool IsWriteThatStaysAway(const SeenAnomaly& seen) {
@@ -130,7 +131,7 @@ std::string BroadId(const SeenAnomalies& all, const SeenAnomaly& seen) {
   size_t rank = RankOfFamily(seen);
   if (rank == std::size(kFamilyIds)) {
     const SeenAnomaly& speaker = SpeakerOf(all, seen);
-    return AsId(speaker.kind + " " + MessageOfAnomaly(speaker));
+    return AsId(Format("{} {}", speaker.kind, MessageOfAnomaly(speaker)));
   }
   // A lost write also makes reads stale, and transactions inconsistent.
   for (const SeenAnomaly& other : all) {

@@ -4,12 +4,12 @@
 #include <fnmatch.h>
 
 #include <algorithm>
-#include <format>
 #include <ranges>
-#include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/base/json_reader.h"
 #include "harness/base/read_file.h"
+#include "harness/base/split.h"
 #include "harness/base/suggest.h"
 #include "harness/base/user_json.h"
 #include "harness/base/words.h"
@@ -58,8 +58,7 @@ KnownBug ReadKnownBug(const JsonReader& in, const Json& gallery) {
 }
 
 bool HasAlternative(const std::string& text, const std::string& alternatives) {
-  std::istringstream in(alternatives);
-  for (std::string one; std::getline(in, one, '|');) {
+  for (const std::string& one : SplitAt(alternatives, '|')) {
     if (text.contains(one)) return true;
   }
   return alternatives.empty();
@@ -128,9 +127,9 @@ bool ShowsBug(const KnownBug& bug, const std::string& options, const SeenAnomali
     return NamesAnomaly(pattern, seen.name) || NamesAnomaly(pattern, seen.kind) ||
            IsSymptom(pattern, all, seen) || NamesAnomaly(pattern, kIdMark + BroadId(all, seen));
   };
-  const std::string lines = seen.log_line + "\n" + TextAt(seen.needs, kSignOfCrash);
+  const std::string lines = Format("{}\n{}", seen.log_line, TextAt(seen.needs, kSignOfCrash));
   const std::string message =
-      seen.log_line.empty() ? seen.sentence + "\n" + seen.explanation : lines;
+      seen.log_line.empty() ? Format("{}\n{}", seen.sentence, seen.explanation) : lines;
   // A resumed night has lost the explanation, but remembers what it matched.
   const bool says_it = HasAlternative(message, bug.message) ||
                        (seen.explanation.empty() && seen.bug.id == bug.about.id);
@@ -144,7 +143,7 @@ bool ShowsBug(const KnownBug& bug, const std::string& options, const SeenAnomali
 /// The version of a stack lists its stores: "with postgres 15.14, valkey 8.1.1".
 std::string VersionOfStore(const KnownBug& bug, const std::string& version) {
   if (bug.store.empty()) return version;
-  const std::string name = " " + bug.store.substr(0, bug.store.find(' ')) + " ";
+  const std::string name = Format(" {} ", bug.store.substr(0, bug.store.find(' ')));
   const std::string list = version + ",";
   if (!list.contains(name)) return "";
   const size_t begin = list.find(name) + name.size();
@@ -169,7 +168,7 @@ std::vector<KnownBug> ReadKnownBugsOfStack(const std::filesystem::path& targets,
           faults.push_back(FaultOfRole(std::string(std::from_range, fault), store.role) + " ");
         bug.faults = {Join(faults, "|")};
       }
-      bug.store = std::format("{} --nodes {}", store.words, store.nodes);
+      bug.store = Format("{} --nodes {}", store.words, store.nodes);
       bugs.push_back(std::move(bug));
     }
   }
@@ -215,7 +214,7 @@ void RecogniseBugs(const std::vector<KnownBug>& bugs, const std::string& argumen
   const std::string options = arguments + " ";
   for (SeenAnomaly& seen : *all) {
     const auto bug = std::ranges::find_if(bugs, [&](const KnownBug& one) {
-      return ShowsBug(one, options + one.store + " ", *all, seen) &&
+      return ShowsBug(one, Format("{}{} ", options, one.store), *all, seen) &&
              IsAffected(one.versions, VersionOfStore(one, store_version));
     });
     seen.bug = bug != bugs.end() ? bug->about : PublishedBug();

@@ -3,9 +3,10 @@
 
 #include <algorithm>
 #include <charconv>
-#include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/base/json_reader.h"
+#include "harness/base/split.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 
@@ -48,16 +49,15 @@ AffectedVersions VersionsOfRow(const Json& row) {
 }
 
 bool InVersionRange(const std::string& version, const std::string& range) {
-  std::istringstream terms(range);
   bool inside = true;
-  for (std::string term; terms >> term;) {
+  for (const std::string& term : SplitWords(range)) {
     const std::string relation = term.substr(0, term.find_first_not_of("<=>"));
     std::string_view rest = std::string_view(term).substr(relation.size());
     const std::vector<unsigned> bound = TakeVersion(&rest);
     if (bound.empty() || !rest.empty() ||
         (relation.size() > 1 && relation != "<=" && relation != ">=")) {
-      throw UsageError("'" + range +
-                       "' is no range of versions: write 3.1, <11.6.2 or >=3.5 <3.5.28");
+      throw UsageError(
+          Format("'{}' is no range of versions: write 3.1, <11.6.2 or >=3.5 <3.5.28", range));
     }
     std::vector<unsigned> parts = FirstVersion(version);
     parts.resize(bound.size());
@@ -75,9 +75,9 @@ bool IsAffected(const AffectedVersions& versions, const std::string& version) {
 }
 
 std::string VersionsInWords(const AffectedVersions& versions) {
-  return "The anomaly is known in versions " + Join(versions.ranges) +
-         (versions.of.empty() ? "" : " of " + versions.of) + "." +
-         (versions.note.empty() ? "" : " " + versions.note);
+  return Format("The anomaly is known in versions {}{}.{}", Join(versions.ranges),
+                versions.of.empty() ? "" : Format(" of {}", versions.of),
+                versions.note.empty() ? "" : " " + versions.note);
 }
 
 }  // namespace cleave

@@ -7,6 +7,7 @@
 #include <span>
 #include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/record/logins/secrets.h"
 
 namespace cleave {
@@ -60,7 +61,7 @@ std::optional<std::string> ValueOfOption(std::span<const std::string> words, std
   const bool has_letter =
       is_short && word.starts_with('-') && letter < word.size() && word[letter] == name[1];
   if (has_letter && letter + 1 < word.size()) return word.substr(letter + 1);
-  if (word.starts_with(std::string(name) + "=")) return word.substr(name.size() + 1);
+  if (word.starts_with(Format("{}=", name))) return word.substr(name.size() + 1);
   const size_t distance = option.form == PasswordOption::kFourth ? 4 : 1;
   if (option.form == PasswordOption::kAttached || distance >= words.size()) return std::nullopt;
   return has_letter || word == name ? std::optional(words[distance]) : std::nullopt;

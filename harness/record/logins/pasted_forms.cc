@@ -5,6 +5,7 @@
 #include <optional>
 #include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/record/logins/store_url.h"
@@ -18,8 +19,10 @@ constexpr const char* kPastedBlanks = " \t\r\n";
 constexpr const char* kKeywordLetters = "abcdefghijklmnopqrstuvwxyz_";
 
 [[noreturn]] void RefusePairs(const std::string& why) {
-  throw UsageError("--connect: " + why +
-                   "\n  write host=db1 port=5432 dbname=scratch user=me password='a b', or a URL");
+  throw UsageError(
+      Format("--connect: {}\n"
+             "  write host=db1 port=5432 dbname=scratch user=me password='a b', or a URL",
+             why));
 }
 
 size_t SkipPasted(const std::string& text, size_t at, const char* letters) {
@@ -34,7 +37,8 @@ size_t ValueOfPairAt(const std::string& text, size_t at) {
 }
 
 void AddPastedPair(const std::string& name, const std::string& value, PastedPairs* pairs) {
-  if (pairs->emplace(name, value).first->second != value) RefusePairs(name + " has two values");
+  if (pairs->emplace(name, value).first->second != value)
+    RefusePairs(Format("{} has two values", name));
 }
 
 PastedPairs ReadLibpqPairs(const std::string& text) {
@@ -81,7 +85,7 @@ std::string UrlsOfPairs(const std::string& scheme, PastedPairs pairs) {
   for (const auto& [name, value] : pairs) {
     // Otherwise "user=me;password=x" would be printed as the user.
     if (IsSecretName(name) || SecretsIn(value).empty()) continue;
-    RefusePairs("the value of " + name + " is empty, or runs into the next pair");
+    RefusePairs(Format("the value of {} is empty, or runs into the next pair", name));
   }
   const auto take = [&pairs](const char* name) {
     const auto pair = pairs.extract(name);
@@ -125,7 +129,7 @@ std::optional<GoDsn> ReadGoDsn(std::string text) {
   if (text.compare(std::min(text.find(':'), text.size()), 3, "://") == 0) return std::nullopt;
   text.insert(0, "@");
   for (const std::string network : {"tcp", "tcp4", "tcp6", "unix"}) {
-    const size_t at = text.rfind("@" + network + "("), end = text.find(")/", at);
+    const size_t at = text.rfind(Format("@{}(", network)), end = text.find(")/", at);
     if (end == std::string::npos) continue;
     const std::string login = at == 0 ? "" : text.substr(1, at - 1);
     const size_t colon = login.find(':'), address = at + network.size() + 2;
@@ -137,7 +141,8 @@ std::optional<GoDsn> ReadGoDsn(std::string text) {
 
 std::string UrlOfGoDsn(const GoDsn& dsn) {
   const bool socket = dsn.network == "unix";
-  StoreUrl url = ParseStoreUrls("mysql://" + (socket ? "" : dsn.address) + dsn.rest).front();
+  StoreUrl url =
+      ParseStoreUrls(Format("mysql://{}{}", socket ? "" : dsn.address, dsn.rest)).front();
   url.user = dsn.user;
   url.password = dsn.password;
   if (socket) url.parameters["socket"] = dsn.address;
@@ -176,7 +181,7 @@ std::string PastedAsUrls(const std::string& text) {
   // In "jdbc:postgresql:shop", the host is localhost.
   const std::string brief = "jdbc:postgresql:";
   if (text.starts_with(brief) && !text.starts_with(brief + "//")) {
-    return brief + "//localhost/" + text.substr(SkipPasted(text, brief.size(), "/"));
+    return Format("{}//localhost/{}", brief, text.substr(SkipPasted(text, brief.size(), "/")));
   }
   if (text.find('=') < text.find_first_of(":/?@")) RefusePairs("this kind of list is not read");
   return text;

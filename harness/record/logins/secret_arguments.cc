@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/record/logins/store_url.h"
@@ -11,7 +12,7 @@
 namespace cleave {
 namespace {
 
-std::string VariableOfArgument(size_t index) { return "CLEAVE_ARGUMENT_" + std::to_string(index); }
+std::string VariableOfArgument(size_t index) { return Format("CLEAVE_ARGUMENT_{}", index); }
 
 /// A password may be anywhere in a malformed string.
 std::string PublicConnectArgument(const std::string& text) try {

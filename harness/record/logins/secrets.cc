@@ -3,12 +3,12 @@
 
 #include <algorithm>
 #include <atomic>
-#include <format>
 #include <memory>
 #include <mutex>
-#include <sstream>
 
 #include "harness/base/base64.h"
+#include "harness/base/format.h"
+#include "harness/base/split.h"
 #include "harness/record/logins/store_url.h"
 #include "harness/record/request/shell_lines.h"
 #include "harness/record/test_record.h"
@@ -48,7 +48,7 @@ class SharedSecrets {
 
 std::atomic<bool> has_used_aliases = false;
 
-std::string AliasOfSecret(size_t index) { return std::format("{}[{}]", kRedacted, index + 1); }
+std::string AliasOfSecret(size_t index) { return Format("{}[{}]", kRedacted, index + 1); }
 
 std::string InJsonString(const std::string& text) {
   const std::string quoted = DumpJson(text);
@@ -149,8 +149,7 @@ void AddSecret(const std::string& value) {
   });
   // Logs are quoted line by line, and a private key has several.
   if (!value.contains('\n')) return;
-  std::istringstream lines(value);
-  for (std::string line; std::getline(lines, line);) AddSecret(line);
+  for (const std::string& line : SplitLines(value)) AddSecret(line);
 }
 
 void ShowPathAs(const std::string& folder, const std::string& published) {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/text.h"
 #include "harness/record/logins/pasted_forms.h"
@@ -21,9 +22,11 @@ constexpr const char* kSchemeLetters =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZ_";  // Kafka writes SASL_SSL://.
 
 [[noreturn]] void RefuseUrl(const std::string& why) {
-  throw UsageError("--connect: " + why +
-                   "\n  a URL is scheme://user:password@host:port/database?name=value, with IPv6 "
-                   "in brackets\n  in a password, write / as %2F, ? as %3F and % as %25");
+  throw UsageError(Format(
+      "--connect: {}\n"
+      "  a URL is scheme://user:password@host:port/database?name=value, with IPv6 in brackets\n"
+      "  in a password, write / as %2F, ? as %3F and % as %25",
+      why));
 }
 
 /// Cuts `text` at the first separator, and returns what followed it.
@@ -40,7 +43,7 @@ size_t SchemeAt(const std::string& text, size_t at) {
   size_t end = text.find_first_not_of(kSchemeLetters, at);
   // These have several parts: jdbc:mysql:replication://.
   if (text.compare(at, 5, "jdbc:") == 0 || text.compare(at, 6, "r2dbc:") == 0) {
-    end = text.find_first_not_of(kSchemeLetters + std::string(":"), at);
+    end = text.find_first_not_of(Format("{}:", kSchemeLetters), at);
     if (end != std::string::npos) --end;
   }
   return end != std::string::npos && text.compare(end, 3, "://") == 0 ? end - at : 0;
@@ -139,7 +142,7 @@ void ReadUrlQuery(std::string query, StoreUrl* url) {
     value = PercentDecoded(value);
     if (value != kRedacted &&
         url->parameters.emplace(PercentDecoded(name), value).first->second != value) {
-      throw UsageError("--connect: the URL has more than one " + name);
+      throw UsageError(Format("--connect: the URL has more than one {}", name));
     }
     if (!IsSecretParameter(name)) RequireNoStraySecret(value);
   }
@@ -224,8 +227,8 @@ std::string PercentDecoded(std::string text) {
 }
 
 std::string HostAndPort(const std::string& host, uint16_t port) {
-  return (!host.contains(':') ? host : "[" + host + "]") +
-         (port == 0 ? "" : ":" + std::to_string(port));
+  return (!host.contains(':') ? host : Format("[{}]", host)) +
+         (port == 0 ? "" : Format(":{}", port));
 }
 
 std::string StoreUrl::Server() const { return HostAndPort(host, port); }

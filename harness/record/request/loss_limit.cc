@@ -4,6 +4,7 @@
 #include <cctype>
 
 #include "harness/base/duration.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 
 namespace cleave {
@@ -15,7 +16,8 @@ LossLimit ParseLossLimit(const std::string& text) {
   }
   const bool time = std::isdigit(static_cast<unsigned char>(text[0])) && std::isalpha(text.back());
   if (time) return {.time = ParseDuration(text)};
-  throw UsageError("--max-rpo must be a number of writes (100) or a time (5s), not '" + text + "'");
+  throw UsageError(
+      Format("--max-rpo must be a number of writes (100) or a time (5s), not '{}'", text));
 }
 
 }  // namespace cleave

@@ -4,9 +4,10 @@
 #include <CLI/TypeTools.hpp>
 #include <algorithm>
 #include <charconv>
-#include <sstream>
 
 #include "harness/base/duration.h"
+#include "harness/base/format.h"
+#include "harness/base/split.h"
 #include "harness/base/suggest.h"
 
 namespace cleave {
@@ -19,21 +20,20 @@ std::string TestOption::KeyOf(std::string name) {
 void TestOption::Parse(const std::string& text, TestOptions* options) const {
   if (text.empty() || (Is(kOfTarget) && text == "false")) return;
   if (Sets(&TestOptions::target_flags)) {
-    const std::string setting = Is(kOfTarget) ? name + "=" + text : text;
+    const std::string setting = Is(kOfTarget) ? Format("{}={}", name, text) : text;
     const size_t at = setting.find('=');
-    if (at == 0 || at == std::string::npos) throw UsageError("'" + text + "' is not " + kind);
+    if (at == 0 || at == std::string::npos) throw UsageError(Format("'{}' is not {}", text, kind));
     options->target_flags[setting.substr(0, at)] = setting.substr(at + 1);
   }
   Visit(*options, [&]<class T>([[maybe_unused]] T& value) {
     if constexpr (std::is_same_v<T, std::vector<std::string>>) {
       if (!Sets(&TestOptions::avoid)) value.clear();  // That option may be repeated.
-      std::istringstream in(text);
-      for (std::string part; std::getline(in, part, ',');) value.push_back(part);
+      value.append_range(SplitAt(text, ','));
       std::erase(value, "");
     } else if constexpr (std::is_arithmetic_v<T>) {
       if (Is(kTime)) value = static_cast<T>(ParseDuration(text));
       if (Is(kTime) || CLI::detail::lexical_cast(text, value)) return;
-      throw UsageError("'" + text + "' is not a number that it can take");
+      throw UsageError(Format("'{}' is not a number that it can take", text));
     } else if constexpr (std::is_convertible_v<std::string, T>) {
       value = text;
     }

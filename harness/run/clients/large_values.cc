@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "harness/base/format.h"
 #include "harness/base/random.h"
 #include "harness/base/text.h"
 #include "harness/history/torn_value.h"
@@ -18,7 +19,7 @@ std::string ValueBlock(uint64_t key_seed, int64_t number, size_t at, size_t size
   constexpr const char* kDigits = "abcdefghijklmnopqrstuvwxyz234567";
   Random random(Random(key_seed + static_cast<uint64_t>(number)).Next() + at);
   const size_t length = std::min(kValueBlock, size - at);
-  std::string block = "v" + std::to_string(number) + ".";
+  std::string block = Format("v{}.", number);
   while (block.size() < length) {
     uint64_t bits = random.Next();
     for (int i = 0; i < 12; ++i, bits >>= 5) block += kDigits[bits % 32];
@@ -48,19 +49,18 @@ std::string PartsOfTornValue(const Json& key, const std::string& text, size_t si
     number = NumberInBlock(text, at, number);
     const std::string whole = ValueBlock(seed, number, at, size);
     const std::string what = whole.starts_with(text.substr(at, whole.size()))
-                                 ? "of value " + std::to_string(number)
+                                 ? Format("of value {}", number)
                                  : "of no value that belongs there";
     if (parts.empty() || parts.back().second != what) parts.emplace_back(at, what);
   }
-  std::string words = text.size() == size ? ""
-                                          : "it has " + std::to_string(text.size()) +
-                                                " bytes instead of " + std::to_string(size);
+  std::string words =
+      text.size() == size ? "" : Format("it has {} bytes instead of {}", text.size(), size);
   for (size_t i = 0; i < std::min(parts.size(), kMostParts); ++i) {
     const size_t end = i + 1 < parts.size() ? parts[i + 1].first : std::min(text.size(), size);
-    words += (words.empty() ? "bytes " : ", bytes ") + std::to_string(parts[i].first) + "-" +
-             std::to_string(end - 1) + " are " + parts[i].second;
+    words += Format("{} {}-{} are {}", words.empty() ? "bytes" : ", bytes", parts[i].first, end - 1,
+                    parts[i].second);
   }
-  return parts.size() > kMostParts ? words + ", and so on" : words;
+  return parts.size() > kMostParts ? Format("{}, and so on", words) : words;
 }
 
 void EnlargeNumbers(const Json& key, size_t size, Json* json) {
@@ -71,8 +71,10 @@ void EnlargeNumbers(const Json& key, size_t size, Json* json) {
 
 void ShrinkTexts(const Json& key, size_t size, Json* json) {
   if (json->is_number()) {
-    throw EnvironmentError("--value-size writes texts, and a client has read the number " +
-                           DumpJson(*json) + ": let it store and return values unchanged");
+    throw EnvironmentError(
+        Format("--value-size writes texts, and a client has read the number {}: let it store and "
+               "return values unchanged",
+               DumpJson(*json)));
   }
   if (json->is_string()) {
     *json = NumberOfLargeValue(key, json->get_ref<const std::string&>(), size);

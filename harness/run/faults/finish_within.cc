@@ -1,6 +1,7 @@
 // See finish_within.h.
 #include "harness/run/faults/finish_within.h"
 
+#include "harness/base/format.h"
 #include "harness/run/client.h"
 
 namespace cleave {
@@ -19,7 +20,7 @@ asio::awaitable<void> FinishWithin(std::chrono::nanoseconds limit, asio::awaitab
   } catch (const boost::system::system_error& error) {
     if (error.code() != asio::error::operation_aborted) throw;
     const auto seconds = std::chrono::ceil<std::chrono::seconds>(limit).count();
-    throw StoreError("timeout", "no answer within " + std::to_string(seconds) + " s");
+    throw StoreError("timeout", Format("no answer within {} s", seconds));
   }
 }
 

@@ -1,6 +1,8 @@
 // See heal_faults.h.
 #include "harness/run/faults/heal_faults.h"
 
+#include "harness/base/format.h"
+
 namespace cleave {
 namespace {
 
@@ -23,7 +25,7 @@ asio::awaitable<void> HealUnrecorded(NemesisDriver& nemesis, const Runner& runne
     invocation.time = runner.Now();
     invocation.deadline = invocation.time + 60 * kSecond;
     Completion done = co_await nemesis.Invoke(invocation);
-    log("unrecorded: " + op.f + " " + DumpJson(done.value) + " " + done.error);
+    log(Format("unrecorded: {} {} {}", op.f, DumpJson(done.value), done.error));
   }
 }
 

@@ -1,6 +1,7 @@
 // The moments of this table are the times of the run.
 #include "harness/run/live/end_table.h"
 
+#include "harness/base/format.h"
 #include "harness/run/clients/answers.h"
 #include "workloads/types/bank.h"
 
@@ -39,7 +40,7 @@ std::vector<Op> ReadsOfWrite(DataForm form, const Op& write, const Json& answer)
 }  // namespace
 
 std::string NameOfCall(const std::string& f, const Json& key, const Json& value) {
-  return f + " " + DumpJson(key) + " " + DumpJson(value);
+  return Format("{} {} {}", f, DumpJson(key), DumpJson(value));
 }
 
 KeyEnd& EndTable::Row(int64_t key) {

@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "harness/base/child_process.h"
+#include "harness/base/format.h"
 #include "harness/base/program_output.h"
 #include "harness/run/nodes/last_words.h"
 
@@ -98,8 +99,9 @@ void AddCrashEvidence(const std::filesystem::path& logs, uint64_t offset,
     const size_t at = source.rfind(" at ");
     if (at == std::string::npos || source.ends_with(":?") || source.ends_with(":0")) {
       const bool stripped = at == std::string::npos || !HasSymbolTable(frame.file);
-      source = (stripped ? frame.symbol.empty() ? "??" : frame.symbol : source.substr(0, at)) +
-               " in " + std::filesystem::path(frame.file).filename().string() + "+" + frame.address;
+      source = Format("{} in {}+{}",
+                      stripped ? frame.symbol.empty() ? "??" : frame.symbol : source.substr(0, at),
+                      std::filesystem::path(frame.file).filename().string(), frame.address);
     }
     (*event)["backtrace"].push_back(source);
   }

@@ -6,6 +6,7 @@
 #include <cstring>
 #include <utility>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/record/crash_words.h"
 #include "harness/record/logins/secrets.h"
@@ -241,9 +242,11 @@ const char* CrashWatch::WhoElse(const Node& node, const Life& life, ExitKind end
 const std::string& CrashWatch::FullDisk(bool server_complains) {
   if (!full_disk_.empty() || disk_.empty()) return full_disk_;
   if (const std::string lack = LackOfRoom(disk_, server_complains); !lack.empty()) {
-    full_disk_ = "the disk of the results has " + lack + ". Make room, or choose another --store";
+    full_disk_ =
+        Format("the disk of the results has {}. Make room, or choose another --store", lack);
   } else if (const std::string rest = LackOfRoom(data_, server_complains); !rest.empty()) {
-    full_disk_ = "the disk of the servers' data has " + rest + ". Make room, or set XDG_STATE_HOME";
+    full_disk_ =
+        Format("the disk of the servers' data has {}. Make room, or set XDG_STATE_HOME", rest);
   }
   return full_disk_;
 }

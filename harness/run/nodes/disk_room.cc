@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cerrno>
 
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 
 namespace cleave {
@@ -44,7 +45,7 @@ std::string LackOfRoom(const std::filesystem::path& directory, bool server_compl
   const std::string lack = no_inodes        ? "no inodes"
                            : room < kNoRoom ? "no space"
                                             : "too little space";
-  return lack + " left for " + directory.string();
+  return Format("{} left for {}", lack, directory.string());
 }
 
 }  // namespace cleave

@@ -7,6 +7,7 @@
 #include <map>
 
 #include "harness/base/base64.h"
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/base/write_file.h"
 #include "harness/run/faults/file_damage.h"
@@ -31,8 +32,8 @@ bool Within(const fs::path& folder, const fs::path& path) {
 
 fs::path Owned(const OwnFolders& own, const fs::path& path) {
   if (Within(own.data, path) || Within(own.scratch, path)) return path;
-  throw std::runtime_error("Cleave does not change " + path.string() +
-                           ", which lies outside the folders that it made");
+  throw std::runtime_error(Format(
+      "Cleave does not change {}, which lies outside the folders that it made", path.string()));
 }
 
 std::string Encoded(const fs::path& file, off_t offset, size_t most) {
@@ -153,7 +154,7 @@ Json DoFileTask(const OwnFolders& own, const Json& task) {
       {"undo-damage", file_tasks::UndoDamage}};
   const auto found = kTasks.find(task.at("do").get<std::string>());
   if (found == kTasks.end())
-    throw std::runtime_error("there is no task " + DumpJson(task.at("do")));
+    throw std::runtime_error(Format("there is no task {}", DumpJson(task.at("do"))));
   return found->second(own, task);
 }
 

@@ -5,9 +5,9 @@
 #include <sys/syscall.h>
 
 #include <algorithm>
-#include <format>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 
 namespace cleave {
@@ -35,7 +35,7 @@ Json ForgetConnections(const Node& node, const std::vector<std::string>& peers) 
     const ScopedFd owner(static_cast<int>(syscall(SYS_pidfd_open, process.pid, 0)));
     std::error_code gone;
     for (const auto& entry :
-         std::filesystem::directory_iterator(std::format("/proc/{}/fd", process.pid), gone)) {
+         std::filesystem::directory_iterator(Format("/proc/{}/fd", process.pid), gone)) {
       const std::filesystem::path file = read_symlink(entry.path(), gone);
       if (!file.native().starts_with("socket:") || !seen.insert(file).second) continue;
       const int number = std::stoi(entry.path().filename());

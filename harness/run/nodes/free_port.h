@@ -2,6 +2,7 @@
 // test's own, which fails to start only a moment later.
 #pragma once
 
+#include "harness/base/format.h"
 #include "harness/run/client.h"
 #include "harness/run/cluster.h"
 #include "harness/run/faults/finish_within.h"
@@ -24,9 +25,10 @@ inline asio::awaitable<void> RequireFreePort(Node& node, uint16_t port) {
   } catch (const StoreError&) {  // A firewall drops the packets, and so those of clients too.
     co_return;
   }
-  throw std::runtime_error("another server answers at port " + std::to_string(port) + " of " +
-                           node.address() + ", to which the machine may forward that port; " +
-                           "remove the forwarding, or use another port");
+  throw std::runtime_error(
+      Format("another server answers at port {} of {}, to which the machine may forward that port; "
+             "remove the forwarding, or use another port",
+             port, node.address()));
 }
 
 }  // namespace cleave

@@ -2,6 +2,7 @@
 // and of tests are made of such nodes.
 #pragma once
 
+#include "harness/base/format.h"
 #include "harness/run/cluster.h"
 
 namespace cleave {
@@ -34,7 +35,7 @@ class NamedNode : public Node {
 
  private:
   std::logic_error OutOfReach() const {
-    return std::logic_error("Cleave has no access to the machine of " + name_);
+    return std::logic_error(Format("Cleave has no access to the machine of {}", name_));
   }
 
   std::string name_, address_;

@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <thread>
 
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/run/cluster.h"
 #include "harness/run/nodes/command.h"
@@ -54,8 +55,10 @@ Json DoPortTask(const Node& node, const Json& task) {
   const int on = 1;  // The connections of an earlier run may linger.
   setsockopt(trial.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
   if (bind(trial.get(), end.data(), end.size()) == 0 || errno != EADDRINUSE) return nullptr;
-  throw std::runtime_error("another program listens on port " + std::to_string(end.port()) +
-                           "; stop it, or test it with \"running\" in the cluster file");
+  throw std::runtime_error(
+      Format("another program listens on port {}; stop it, or test it with \"running\" in the "
+             "cluster file",
+             end.port()));
 }
 
 }  // namespace

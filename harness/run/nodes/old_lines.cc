@@ -2,12 +2,12 @@
 #include "harness/run/nodes/old_lines.h"
 
 #include <algorithm>
-#include <format>
 #include <fstream>
 #include <map>
 #include <ranges>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/run/nodes/private_files.h"
 
 namespace cleave {
@@ -110,9 +110,9 @@ void RemoveOldLines(const fs::path& disk, const fs::path& project,
                        std::views::join_with('\n') | std::ranges::to<std::string>();
     const uint64_t bytes = removed[log.file] + log.text.size() - text.size();
     if (bytes > 0) {
-      text.insert(0, std::format("[Cleave has left out {} bytes that your files had before the "
-                                 "run.]\n",
-                                 bytes));
+      text.insert(0, Format("[Cleave has left out {} bytes that your files had before the "
+                            "run.]\n",
+                            bytes));
     }
     log.text = std::move(text);
   }

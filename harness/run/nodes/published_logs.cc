@@ -8,6 +8,7 @@
 
 #include <condition_variable>
 
+#include "harness/base/format.h"
 #include "harness/base/write_file.h"
 #include "harness/record/data_folder.h"
 #include "harness/record/logins/secrets.h"
@@ -130,7 +131,7 @@ void PublishedLogs::CopyNewLines(const fs::path& file) try {
   const size_t last = log.Bytes(from, log.size()).rfind('\n');
   if (last == std::string::npos) return;
   const uint64_t begin = std::exchange(done.copied, from + last + 1);
-  const fs::path results = "/proc/self/fd/" + std::to_string(results_.get());
+  const fs::path results = Format("/proc/self/fd/{}", results_.get());
   log.CopyClean(begin, done.copied, results / file.lexically_relative(data_ / "nodes"),
                 begin == 0 ? O_TRUNC : O_APPEND);
 } catch (const std::system_error&) {
@@ -160,7 +161,7 @@ void PublishedLogs::PublishNode(const fs::path& node, std::vector<std::string>* 
       file.CopyClean(0, file.size(), to / name, O_TRUNC);
       fs::remove(*at);
     } catch (const std::system_error& error) {
-      problems->push_back("cannot copy a log from " + data_.string() + ": " + error.what());
+      problems->push_back(Format("cannot copy a log from {}: {}", data_.string(), error.what()));
     }
   }
   PublishLogsOfData(node / "data", project_, to / kLogsOfData);
@@ -177,7 +178,8 @@ std::vector<std::string> PublishedLogs::Publish() {
     try {
       if (node->is_directory()) PublishNode(*node, &problems);
     } catch (const std::system_error& failure) {
-      problems.push_back("cannot copy the logs from " + data_.string() + ": " + failure.what());
+      problems.push_back(
+          Format("cannot copy the logs from {}: {}", data_.string(), failure.what()));
     }
   }
   if (!mounted_ && problems.empty()) RemoveServerData(run_);  // The data is on other machines.

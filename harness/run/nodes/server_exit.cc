@@ -6,6 +6,8 @@
 #include <csignal>
 #include <cstring>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 
 ServerExit ServerExit::OfWaitStatus(int status) {
@@ -14,13 +16,13 @@ ServerExit ServerExit::OfWaitStatus(int status) {
 }
 
 std::string ServerExit::Text() const {
-  if (signal != 0) return "killed by signal " + std::to_string(signal);
-  return code < 0 ? "" : "exited with " + std::to_string(code);
+  if (signal != 0) return Format("killed by signal {}", signal);
+  return code < 0 ? "" : Format("exited with {}", code);
 }
 
 std::string NameOfSignal(int signal) {
   const char* name = sigabbrev_np(signal);
-  return name != nullptr ? std::string("SIG") + name : "signal " + std::to_string(signal);
+  return name != nullptr ? Format("SIG{}", name) : Format("signal {}", signal);
 }
 
 int SignalNamed(const std::string& name) {

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <fstream>
 
+#include "harness/base/format.h"
 #include "harness/run/nodes/last_words.h"
 
 namespace cleave {
@@ -22,7 +23,7 @@ bool IsNameOfServerLog(const std::string& name) {
 }
 
 std::filesystem::path PathOfOpenLog(const ScopedFd& file) {
-  return "/proc/self/fd/" + std::to_string(file.get());
+  return Format("/proc/self/fd/{}", file.get());
 }
 
 /// "" if the file ends earlier.

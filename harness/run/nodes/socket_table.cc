@@ -6,6 +6,8 @@
 #include <cstdlib>
 #include <sstream>
 
+#include "harness/base/split.h"
+
 namespace cleave {
 namespace {
 
@@ -26,8 +28,7 @@ std::string AddressOfHex(const std::string& hex) {
 
 std::vector<ListedSocket> ParseSocketTable(const std::string& text) {
   std::vector<ListedSocket> sockets;
-  std::istringstream lines(text);
-  for (std::string line; std::getline(lines, line);) {
+  for (const std::string& line : SplitLines(text)) {
     std::istringstream fields(line);
     std::string own, state, skipped;
     ListedSocket socket;

@@ -2,8 +2,9 @@
 #include "harness/run/nodes/start_notice.h"
 
 #include <algorithm>
-#include <sstream>
 
+#include "harness/base/format.h"
+#include "harness/base/split.h"
 #include "harness/base/words.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/run/nodes/crash_watch.h"
@@ -25,7 +26,7 @@ std::string InOneLine(std::string why) {
   why = why.substr(0, end);
   if (why == first) return first;
   const std::string last = why.substr(why.rfind('\n') + 1);
-  return first + " … " + last.substr(std::min(last.find_first_not_of(' '), last.size()));
+  return Format("{} … {}", first, last.substr(std::min(last.find_first_not_of(' '), last.size())));
 }
 
 /// A large server logs for many seconds before it serves.
@@ -41,13 +42,12 @@ bool MakesProgress(const Node& node) {
 std::string SceneOfWait(const Node& node, bool recovers, bool crashed) {
   std::string lines;
   const bool local = !node.site().remote && !node.Processes().empty();
-  if (local) lines += "\n  " + node.name() + " " + ListenersInWords(node) + ".";
+  if (local) lines += Format("\n  {} {}.", node.name(), ListenersInWords(node));
   if (recovers) lines += "\n  --recovery-time says how long Cleave waits.";
   if (crashed) return lines;
   const std::string log = EndOfNewestLog(node);
   if (!log.contains('\n')) return lines;
-  std::istringstream quoted(log);
-  for (std::string line; std::getline(quoted, line);) lines += "\n  " + line;
+  for (const std::string& line : SplitLines(log)) lines += "\n  " + line;
   return lines;
 }
 
@@ -83,14 +83,13 @@ std::string StartNotice::Take(const Target& target, int64_t now, const CrashWatc
   const Node& node = MostTelling(target);
   std::string why = target.WhyNotReady(node);
   if (why.empty()) why = "its server runs, but does not serve clients yet";
-  if (!node.Running()) why = "its server does not run, and " + node.ExitDescription();
+  if (!node.Running()) why = Format("its server does not run, and {}", node.ExitDescription());
   const bool recovers = std::string_view(verb_) == "recover";
   const bool crashed = crashes != nullptr && crashes->LastStartCrashed(node);
   const bool stuck = (first || full) && !MakesProgress(node);
   const std::string scene = stuck ? SceneOfWait(node, recovers, crashed) : "";
-  return Redact("still waiting for " + Join(WaitingNames()) + " to " + verb_ + " after " +
-                std::to_string(waited / kSecond) + " s. " + node.name() + ": " +
-                (full ? why : InOneLine(why)) + scene);
+  return Redact(Format("still waiting for {} to {} after {} s. {}: {}{}", Join(WaitingNames()),
+                       verb_, waited / kSecond, node.name(), full ? why : InOneLine(why), scene));
 }
 
 bool StartNotice::IsAlarming(int64_t now) const {
@@ -99,7 +98,7 @@ bool StartNotice::IsAlarming(int64_t now) const {
 }
 
 std::string StartNotice::InBrief() const {
-  return waiting_.empty() ? "" : "waiting for " + Join(WaitingNames());
+  return waiting_.empty() ? "" : Format("waiting for {}", Join(WaitingNames()));
 }
 
 asio::awaitable<void> StartNotice::AwaitStart(Cluster& cluster, Target& target, int64_t limit,
@@ -111,8 +110,8 @@ asio::awaitable<void> StartNotice::AwaitStart(Cluster& cluster, Target& target, 
     waiting_ = co_await WaitUntilReady(cluster, target, round, give_up, false);
   } while (!waiting_.empty() && !*give_up && now() < end);
   if (waiting_.empty() || *give_up) co_return;
-  throw std::runtime_error("not ready after " + std::to_string(limit / kSecond) + " s: node " +
-                           DescribeNode(MostTelling(target), target));
+  throw std::runtime_error(Format("not ready after {} s: node {}", limit / kSecond,
+                                  DescribeNode(MostTelling(target), target)));
 }
 
 }  // namespace cleave

@@ -9,6 +9,7 @@
 #include "checkers/shapes/forms.h"
 #include "checkers/shapes/unread.h"
 #include "checkers/words.h"
+#include "harness/base/format.h"
 #include "harness/history/checks.h"
 
 namespace cleave {
@@ -57,8 +58,8 @@ class GuessDoubts {
   static bool Reads(const Operation& op) { return op.function == kRead || op.function == kGet; }
   bool Compound(ValueId value) const { return values_.kind(value) >= ValueKind::kList; }
   std::string Returned(const Operation& op) const {
-    return ProcessOf(history_, op) + history_.FunctionName(op.function) + AtEvent(op.ret) +
-           " returned " + values_.ToShortText(op.output);
+    return Format("{}{}{} returned {}", ProcessOf(history_, op), history_.FunctionName(op.function),
+                  AtEvent(op.ret), values_.ToShortText(op.output));
   }
 
   bool ValidAs(std::string_view checker, CheckOptions options) const {
@@ -112,8 +113,8 @@ class GuessDoubts {
     for (const Operation& op : ops_) {
       if (Reads(op) && Answered(op) && op.input != kNull && op.input != op.output &&
           Compound(op.output)) {
-        return Returned(op) + " for " + values_.ToShortText(op.input) +
-               ", and a read of a register asks for nothing";
+        return Format("{} for {}, and a read of a register asks for nothing", Returned(op),
+                      values_.ToShortText(op.input));
       }
     }
     return "";
@@ -142,8 +143,8 @@ class GuessDoubts {
       if (op.function != kAcquire || op.outcome != Outcome::kOk) continue;
       if (holders.emplace(op.key, op.process).second) continue;
       if (!ValidAs("reentrant-mutex", options_)) break;
-      return ProcessOf(history_, op) + "acquire" + AtEvent(op.ret) +
-             " takes a lock that it holds, as --model reentrant-mutex allows";
+      return Format("{}acquire{} takes a lock that it holds, as --model reentrant-mutex allows",
+                    ProcessOf(history_, op), AtEvent(op.ret));
     }
     return "";
   }
@@ -165,8 +166,9 @@ void DoubtIfWronglyGuessed(const History& history, const CheckOptions& options,
   CheckResult unknown;
   unknown.checker = result->checker;
   unknown.verdict = Verdict::kUnknown;
-  unknown.reason = "the model was only guessed, and " + doubt + "; give --model " +
-                   result->checker + " if it is the right one";
+  unknown.reason =
+      Format("the model was only guessed, and {}; give --model {} if it is the right one", doubt,
+             result->checker);
   *result = std::move(unknown);
 }
 

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 
 void ReadTuning(const JsonReader& in, std::vector<TargetFlag>* settings) {
@@ -17,7 +19,7 @@ void ReadTuning(const JsonReader& in, std::vector<TargetFlag>* settings) {
     setting->tries = in.Words("tuning", what, values);
     for (const std::string& value : setting->tries) {
       if (!setting->any.empty() || std::ranges::contains(setting->values, value)) continue;
-      in.Fail(UnknownWord("value of " + name + " in \"tuning\"", value, setting->values));
+      in.Fail(UnknownWord(Format("value of {} in \"tuning\"", name), value, setting->values));
     }
   }
 }
@@ -40,7 +42,7 @@ std::vector<RarePath> ReadRarePaths(const JsonReader& in) {
     for (const std::string& pattern : {path.text, path.file}) {
       const RE2 tried(pattern, RE2::Quiet);
       if (tried.ok()) continue;
-      in.Fail("\"paths\": " + name + " has a wrong regular expression: " + tried.error());
+      in.Fail(Format("\"paths\": {} has a wrong regular expression: {}", name, tried.error()));
     }
     paths.push_back(std::move(path));
   }

@@ -3,6 +3,8 @@
 
 #include <string_view>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 namespace {
 
@@ -32,7 +34,7 @@ std::vector<StoreTimer> TimersOfTarget(const std::string& target) {
       {kClusters, "cluster-node-timeout", "node_timeout", "2000", "15000"},
       {kClusters, "repl-diskless-sync-delay", "", "0", "5"}};
   std::erase_if(timers, [&](const StoreTimer& timer) {
-    return !timer.targets.contains(" " + target + " ");
+    return !timer.targets.contains(Format(" {} ", target));
   });
   return timers;
 }
@@ -53,7 +55,7 @@ std::vector<std::string> ChangedTimers(const TestOptions& options) {
     const std::string& value =
         given == options.target_flags.end() ? timer.shortened : given->second;
     if (value == timer.own) continue;
-    changed.push_back(timer.name + " " + value + " (default " + timer.own + ")");
+    changed.push_back(Format("{} {} (default {})", timer.name, value, timer.own));
   }
   return changed;
 }

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <fstream>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "harness/record/data_folder.h"
@@ -76,8 +77,8 @@ void ChooseSmallThresholds(const TargetInfo& target, std::map<std::string, std::
     any = true;
   }
   if (any) return;
-  throw UsageError("--small-thresholds: target " + target.name + " has no thresholds to set" +
-                   (target.file.empty() ? "" : "; a target file names them in \"tuning\""));
+  throw UsageError(Format("--small-thresholds: target {} has no thresholds to set{}", target.name,
+                          target.file.empty() ? "" : "; a target file names them in \"tuning\""));
 }
 
 std::vector<std::string> EnteredPaths(const std::vector<RarePath>& paths, const fs::path& run) {
@@ -115,8 +116,8 @@ std::string RarePathsLine(const TargetInfo& target, const std::map<std::string, 
   for (const RarePath& path : target.paths) {
     if (!std::ranges::contains(entered, path.name)) others.push_back(path.name);
   }
-  return "rare paths: entered " + (entered.empty() ? "none" : Join(entered)) +
-         (others.empty() ? "" : "; not seen: " + Join(others));
+  return Format("rare paths: entered {}{}", entered.empty() ? "none" : Join(entered),
+                others.empty() ? "" : Format("; not seen: {}", Join(others)));
 }
 
 }  // namespace cleave

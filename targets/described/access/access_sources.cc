@@ -8,6 +8,7 @@
 #include <filesystem>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/user_text.h"
 #include "harness/record/logins/secrets.h"
@@ -47,7 +48,7 @@ std::string LineOfFile(const std::string& path) {
   static const RE2 kOneLine(R"(\s*(\S(?:[^\r\n]*\S)?)\s*)", RE2::Latin1);
   std::string line;
   if (RE2::FullMatch(TextOfAccessFile(path), kOneLine, &line)) return line;
-  RefuseAccess("the file " + path + " must have exactly one line");
+  RefuseAccess(Format("the file {} must have exactly one line", path));
 }
 
 void AddSecretsOfSettings(const std::string& text) {
@@ -63,14 +64,14 @@ void AddSecretsOfSettings(const std::string& text) {
 
 }  // namespace
 
-void RefuseAccess(const std::string& why) { throw UsageError("--connect: " + why); }
+void RefuseAccess(const std::string& why) { throw UsageError(Format("--connect: {}", why)); }
 
 bool IsAmbient(const std::string& source) { return source.find_first_of("$~<!") == 0; }
 
 std::string ReadablePath(const std::string& what, const std::string& given) {
   std::string path = PathOfUser(given);
   if (access(path.c_str(), R_OK) == 0 && std::filesystem::is_regular_file(path)) return path;
-  RefuseAccess("cannot read the file " + path + " (" + what + ")");
+  RefuseAccess(Format("cannot read the file {} ({})", path, what));
 }
 
 std::string AmbientValue(const std::vector<std::string>& sources, const std::string& field) {
@@ -80,8 +81,8 @@ std::string AmbientValue(const std::vector<std::string>& sources, const std::str
     std::string value = ValueOfSource(place);
     if (value.empty()) continue;
     if (refused) {
-      RefuseAccess("the store's own tool would use " + place + ", and Cleave cannot: remove it" +
-                   (field.empty() ? "" : ", or give ?" + field + "= in the URL"));
+      RefuseAccess(Format("the store's own tool would use {}, and Cleave cannot: remove it{}",
+                          place, field.empty() ? "" : Format(", or give ?{}= in the URL", field)));
     }
     return content ? LineOfFile(ReadablePath(place, value)) : value;
   }
@@ -94,7 +95,8 @@ SettingsFile ReadSettingsFile(const std::string& path) {
   if (std::error_code absent; !std::filesystem::exists(file.path, absent)) return file;
   file.text = TextOfAccessFile(file.path);
   if (file.text.size() > kLargestSettings) {
-    RefuseAccess(file.path + " has more than 127 KiB: name a file with only the settings in use");
+    RefuseAccess(
+        Format("{} has more than 127 KiB: name a file with only the settings in use", file.path));
   }
   AddSecretsOfSettings(file.text);
   return file;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/record/logins/secrets.h"
 #include "targets/common/programs.h"
@@ -72,8 +73,8 @@ asio::awaitable<std::vector<Json>> DataProgram::Run(std::string step, Placeholde
   }
   if (result.succeeded) co_return lines;
   const ProbeAnswer answer = {.ending = result.ending, .output = result.output};
-  throw StoreError(result.late ? "timeout" : step,
-                   '"' + field + "\" " + answer.Words() + (result.late ? "" : commands_.Hint()));
+  throw StoreError(result.late ? "timeout" : step, Format("\"{}\" {}{}", field, answer.Words(),
+                                                          result.late ? "" : commands_.Hint()));
 }
 
 asio::awaitable<std::vector<Json>> DataProgram::RunRound(std::string step, Placeholders server,
@@ -83,7 +84,7 @@ asio::awaitable<std::vector<Json>> DataProgram::RunRound(std::string step, Place
   const bool more = !lines.empty() && At(lines.back(), "more") == true;
   const std::string cursor = more ? TextAt(lines.back(), "cursor") : "";
   if (!cursor.empty() && cursor == rounds->cursor) {
-    throw StoreError(step, "the step " + step + " of \"data\" makes no progress");
+    throw StoreError(step, Format("the step {} of \"data\" makes no progress", step));
   }
   *rounds = {cursor, !more};
   co_return lines;
@@ -119,7 +120,7 @@ asio::awaitable<std::vector<Leftover>> DataProgram::List(Placeholders server, st
   for (const Json& line : lines) {
     const std::string prefix = TextAt(line, "prefix");
     const std::string scope = ScopeAtStart(prefix.substr(std::min(base.size(), prefix.size())));
-    if (scope.empty() || prefix != base + scope + "_") continue;
+    if (scope.empty() || prefix != Format("{}{}_", base, scope)) continue;
     found.push_back({.scope = scope, .owner = TextAt(line, "owner")});
   }
   co_return found;

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 
@@ -22,13 +23,15 @@ RunAccess::RunAccess(const UserDescription& file, const TargetOptions& options)
     // One driver may use all servers.
     if (i == 0) value_ = own;
     if (own.Variables() != value_.Variables()) {
-      throw UsageError("--connect: the URLs of " + file.name + " may differ only in their hosts " +
-                       "and ports: write one URL, with commas between its hosts");
+      throw UsageError(
+          Format("--connect: the URLs of {} may differ only in their hosts and ports: write one "
+                 "URL, with commas between its hosts",
+                 file.name));
     }
   }
   if (ignored.empty()) return;
-  ignored_ =
-      Join({ignored.begin(), ignored.end()}) + ", which the target " + file.name + " does not use";
+  ignored_ = Format("{}, which the target {} does not use", Join({ignored.begin(), ignored.end()}),
+                    file.name);
 }
 
 Placeholders RunAccess::Variables(const std::vector<StoreUrl>& urls, size_t server) const {

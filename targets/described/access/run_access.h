@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/format.h"
 #include "targets/described/access/store_access.h"
 #include "targets/described/description.h"
 
@@ -19,7 +20,9 @@ class RunAccess {
   const StoreAccess& value() const { return value_; }
   /// What the run does without: "?w=, which mine does not use"; or "".
   const std::string& ignored() const { return ignored_; }
-  std::string PrefixOf(const std::string& scope) const { return value_.prefix + scope + "_"; }
+  std::string PrefixOf(const std::string& scope) const {
+    return Format("{}{}_", value_.prefix, scope);
+  }
   /// The variables CLEAVE_* of the commands about one server. Empty if the file declares nothing.
   Placeholders Variables(const std::vector<StoreUrl>& urls, size_t server) const;
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/record/logins/secrets.h"
@@ -60,7 +61,7 @@ std::vector<std::string> TakeValues(const std::vector<std::string>& names, Store
 void TakeValue(const std::vector<std::string>& names, StoreUrl* url, std::string* value) {
   for (const std::string& given : TakeValues(names, url)) {
     if (!value->empty() && *value != given) {
-      RefuseAccess("the URL has more than one " + names.back());
+      RefuseAccess(Format("the URL has more than one {}", names.back()));
     }
     *value = given;
   }
@@ -109,8 +110,9 @@ void TakeLogin(const ConnectKey& declared, StoreUrl* url, StoreAccess* out, Unus
   if (out->password.empty()) {
     out->password = UsualValue(declared, "password");
     if (!out->password.empty() && !usual.empty() && usual != out->user) {
-      RefuseAccess("the URL names another login than " + Join(SourcesOf(declared, "user")) +
-                   ", so it does not get the password of " + Join(SourcesOf(declared, "password")));
+      RefuseAccess(
+          Format("the URL names another login than {}, so it does not get the password of {}",
+                 Join(SourcesOf(declared, "user")), Join(SourcesOf(declared, "password"))));
     }
   }
   // A token in the place of the user would be printed.
@@ -125,8 +127,8 @@ void TakeLogin(const ConnectKey& declared, StoreUrl* url, StoreAccess* out, Unus
   if (out->token.empty()) out->token = AmbientValue(tokens, "token");
   if (shared == 0 || !named.empty() || usual.empty() || !out->password.empty()) return;
   if (!out->token.empty() && out->token != usual) {
-    RefuseAccess(Join(users) + " has no password, so it is a token, and " + Join(tokens) +
-                 " has another one");
+    RefuseAccess(Format("{} has no password, so it is a token, and {} has another one", Join(users),
+                        Join(tokens)));
   }
   out->token = std::exchange(out->user, "");
 }
@@ -149,7 +151,7 @@ std::optional<bool> TakeTls(const ConnectKey& declared, const StoreAccess& given
   for (const std::string& value : values) {
     if (value.empty()) continue;
     const std::optional<bool> turns = TurnsTlsOn(value);
-    if (!turns) RefuseAccess(Join(names) + " must be true or false, and not '" + value + "'");
+    if (!turns) RefuseAccess(Format("{} must be true or false, and not '{}'", Join(names), value));
     (*turns ? on : off) = true;
   }
   if (on && off) RefuseAccess("the URL both asks for TLS and turns it off");
@@ -187,14 +189,14 @@ bool HasSecretOfAccess(const StoreAccess& access) {
 
 std::string AcceptedWords(const ConnectKey& declared) {
   std::vector<std::string> schemes = declared.schemes, parameters;
-  schemes.insert(schemes.end(), declared.tls_schemes.begin(), declared.tls_schemes.end());
+  schemes.append_range(declared.tls_schemes);
   for (const std::string& name : AccessFieldNames()) {
     if (declared.takes.contains(name)) parameters.push_back(name);
   }
   std::ranges::remove_copy_if(declared.options, std::back_inserter(parameters), IsAmbient);
-  return Join(schemes, "://, ") + "://, with " +
-         (declared.path.empty() ? "no path" : "the " + declared.path + " as the path") +
-         (parameters.empty() ? "" : "\n  and these parameters: " + Join(parameters));
+  return Format("{}://, with {}{}", Join(schemes, "://, "),
+                declared.path.empty() ? "no path" : Format("the {} as the path", declared.path),
+                parameters.empty() ? "" : Format("\n  and these parameters: {}", Join(parameters)));
 }
 
 }  // namespace
@@ -242,16 +244,16 @@ StoreAccess ReadAccess(const ConnectKey& declared, const StoreUrl& url, UnusedPa
     RefuseAccess(WhySchemeIsNeeded(declared.schemes[0]));
   }
   for (const std::string& name : declared.ignores) {
-    if (!TakeValues({name}, &left).empty()) unused->ignored.push_back("?" + name + "=");
+    if (!TakeValues({name}, &left).empty()) unused->ignored.push_back(Format("?{}=", name));
   }
 
   if (!url.scheme.empty() && !declared.HasScheme(url.scheme)) {
-    unused->refused.push_back("the scheme " + url.scheme + "://");
+    unused->refused.push_back(Format("the scheme {}://", url.scheme));
   }
   if (!left.user.empty()) unused->refused.emplace_back("the user");
   if (!left.password.empty()) unused->refused.emplace_back("the password");
   if (!left.path.empty()) unused->refused.emplace_back("the path");
-  for (const auto& [name, value] : left.parameters) unused->refused.push_back("?" + name + "=");
+  for (const auto& [name, value] : left.parameters) unused->refused.push_back(Format("?{}=", name));
   unused->accepted = AcceptedWords(declared);
   return out;
 }

@@ -6,9 +6,9 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/text.h"
-#include "harness/base/words.h"
 #include "targets/described/connected_file.h"
 #include "targets/described/requests/route.h"
 #include "targets/described/running.h"
@@ -21,7 +21,7 @@ bool GetsFromUrl(const UserDescription& file, Command texts, const std::string& 
   for (const auto& [variable, value] : file.environment) texts.push_back(value);
   for (const FileTemplate& each : file.files) {
     if (!UsesPlaceholder(texts, each.placeholder)) continue;
-    texts.insert(texts.end(), each.lines.begin(), each.lines.end());
+    texts.append_range(each.lines);
   }
   if (UsesPlaceholder(texts, "peers") || UsesPlaceholder(texts, "others")) {
     texts.push_back(file.peer);
@@ -69,7 +69,7 @@ UnusedParts PartsThatNothingGets(const UserDescription& file, const StoreUrl& ur
   if (reach.whole || own_client) return parts;
   RequireValuesOfParameters(url);
   Command all = file.NeedsOfClients();
-  all.insert(all.end(), file.setup.needs.begin(), file.setup.needs.end());
+  all.append_range(file.setup.needs);
   const auto gets = [&](const std::string& name) {
     return GetsFromUrl(file, all, name) || GetsFromUrl(file, all, "url");
   };
@@ -80,7 +80,7 @@ UnusedParts PartsThatNothingGets(const UserDescription& file, const StoreUrl& ur
   const bool password = basic || gets("password");
 
   if (MayAskForMore(url.scheme, file.name) && !encrypted) {
-    parts.refused.push_back("the scheme " + url.scheme + "://");
+    parts.refused.push_back(Format("the scheme {}://", url.scheme));
   }
   if (!url.user.empty() && !basic && !gets("user")) parts.refused.emplace_back("the user");
   if (!url.password.empty() && !password) parts.refused.emplace_back("the password");
@@ -90,7 +90,7 @@ UnusedParts PartsThatNothingGets(const UserDescription& file, const StoreUrl& ur
     const bool tls_file =
         name == "cacert" || name == "cert" || (name == "key" && url.parameters.contains("cert"));
     if ((tls_file && encrypted) || (name == "password" && password)) continue;
-    parts.refused.push_back("?" + name + "=");
+    parts.refused.push_back(Format("?{}=", name));
   }
 
   parts.accepted = "HOST:PORT";

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "harness/base/duration.h"
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/run/faults/membership_action.h"
 #include "targets/described/node_values.h"
@@ -23,7 +24,7 @@ void ReadPlaceOfAction(const JsonReader& in, const UserDescription& store, Store
   }
   const bool by_leader = action->on == "leader" || action->on == "follower";
   if (by_leader && !store.HasLeader()) {
-    in.Fail("\"on\": \"" + action->on + "\" needs the field \"leader\", which says who leads");
+    in.Fail(Format("\"on\": \"{}\" needs the field \"leader\", which says who leads", action->on));
   }
   if (const Json* nodes = in.Find("nodes")) {
     action->nodes = in.Number("nodes", *nodes, kMostActionNodes);
@@ -36,7 +37,7 @@ void ReadEndOfAction(const JsonReader& in, const UserDescription& store, StoreAc
   if (then.empty()) return;
   if (then != "start" && then != "replace") in.Expect("then", R"("start" or "replace")", then);
   if ((then == "start" ? store.start : store.replace).empty()) {
-    in.Fail("\"then\": \"" + then + "\" needs the field \"" + then + "\"");
+    in.Fail(Format("\"then\": \"{}\" needs the field \"{}\"", then, then));
   }
   action->then = then == "start" ? StoreAction::kStart : StoreAction::kReplace;
   action->disrupts = true;
@@ -121,7 +122,7 @@ void ReadActions(const DescriptionReader& in, UserDescription* out) {
     action.not_with = part.Texts("not_with");
     for (const std::string& type : action.not_with) {
       if (std::ranges::contains(out->offers, type, &Offer::interface)) continue;
-      part.Fail("\"not_with\" names " + type + ", which is not in \"offers\"");
+      part.Fail(Format("\"not_with\" names {}, which is not in \"offers\"", type));
     }
     ReadPlaceOfAction(part, *out, &action);
     ReadEndOfAction(part, *out, &action);
@@ -135,8 +136,9 @@ void ReadActions(const DescriptionReader& in, UserDescription* out) {
       if (NeedsFoldersOfNode(probe.needs)) action.on_running_store = false;
     }
     const NodeProbe& probe = out->action_commands[FieldOfAction(action, false)];
-    action.summary = part.Text("summary", probe.forms ? "sends " + probe.forms->back().title
-                                                      : "runs " + Join(probe.command, " "));
+    action.summary =
+        part.Text("summary", probe.forms ? Format("sends {}", probe.forms->back().title)
+                                         : Format("runs {}", Join(probe.command, " ")));
   }
   ReadMembership(in, out);
   const NodeProbe repair = ProbeReader(in, out->environment).Read("repair");
@@ -222,7 +224,7 @@ void SetJoining(const UserDescription& description, const std::string& node,
 }
 
 std::string FieldOfAction(const StoreAction& action, bool undo) {
-  return "actions." + action.name + (undo ? ".undo" : ".do");
+  return Format("actions.{}{}", action.name, undo ? ".undo" : ".do");
 }
 
 }  // namespace cleave

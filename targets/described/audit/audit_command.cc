@@ -7,8 +7,8 @@
 #include <sysexits.h>
 
 #include "harness/base/child_mounts.h"
+#include "harness/base/format.h"
 #include "harness/base/text.h"
-#include "harness/base/words.h"
 #include "targets/common/http_client.h"
 #include "targets/described/audit/audit_scratch.h"
 
@@ -41,7 +41,8 @@ AuditAnswer DumpOfObjects(const RequestForm& form, const Json& found) {
   AuditAnswer dump;
   const Json& objects = found["each"];
   if (!objects.is_structured() && !objects.is_null()) {
-    dump.words = "\"each\" is neither a list nor an object: " + LastLineOfOutput(DumpJson(objects));
+    dump.words =
+        Format("\"each\" is neither a list nor an object: {}", LastLineOfOutput(DumpJson(objects)));
     return dump;
   }
   if (found.contains("position")) dump.output = DumpJson({{"position", found["position"]}}) + "\n";
@@ -51,9 +52,8 @@ AuditAnswer DumpOfObjects(const RequestForm& form, const Json& found) {
       if (!form.taken.contains(key)) continue;
       const std::optional<Json> part = form.taken.at(key).In(object);
       if (!part) {
-        dump.words = Join({"an object lacks \"", key, "\" (", form.taken.at(key).Words(),
-                           "): ", LastLineOfOutput(DumpJson(object))},
-                          "");
+        dump.words = Format("an object lacks \"{}\" ({}): {}", key, form.taken.at(key).Words(),
+                            LastLineOfOutput(DumpJson(object)));
         return dump;
       }
       line[key] = *part;
@@ -93,7 +93,7 @@ asio::awaitable<AuditAnswer> RunAuditCommand(std::function<ChildOptions()> comma
     }
     if (floods()) throw std::runtime_error("it printed more than 512 MiB");
     if (process.Running()) {
-      throw std::runtime_error("it did not end within " + std::to_string(limit.count()) + " ms");
+      throw std::runtime_error(Format("it did not end within {} ms", limit.count()));
     }
     const std::string ending = process.End(), said = WholeOutput(errors);
     answer.output = WholeOutput(out);
@@ -106,9 +106,9 @@ asio::awaitable<AuditAnswer> RunAuditCommand(std::function<ChildOptions()> comma
         answer.kind = AuditAnswer::kDamaged;
         answer.words = (said.empty() ? answer.output : said).substr(0, kMostWordsOfDamage);
         break;
-      default: answer.words = "it " + ending + (said.empty() ? "" : ": ") + answer.words;
+      default: answer.words = Format("it {}{}{}", ending, said.empty() ? "" : ": ", answer.words);
     }
-    if (answer.words.empty()) answer.words = "it " + ending;
+    if (answer.words.empty()) answer.words = Format("it {}", ending);
   } catch (const std::exception& error) {
     const std::string words = error.what();
     answer.kind = optional && !found ? AuditAnswer::kNotOffered : AuditAnswer::kFailed;
@@ -125,7 +125,7 @@ asio::awaitable<AuditAnswer> DumpOfRequest(NodeProbe dump, asio::awaitable<Probe
   if (said.yes()) result.kind = AuditAnswer::kDone;
   if (said.kind == ProbeAnswer::kNotReady) result.kind = AuditAnswer::kNotReady;
   if (said.kind == ProbeAnswer::kNotOffered) result.kind = AuditAnswer::kNotOffered;
-  if (!said.yes()) result.words = "it " + said.ending + ": " + LastLineOfOutput(said.output);
+  if (!said.yes()) result.words = Format("it {}: {}", said.ending, LastLineOfOutput(said.output));
   result.output = std::move(said.output);
   co_return result;
 }

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "harness/base/duration.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
@@ -98,7 +99,7 @@ AuditFields ReadAuditFields(const JsonReader& in) {
 std::vector<std::string> WordsOfFields(const AuditFields& fields) {
   std::vector<std::string> words = fields.request.needs;
   for (const auto& [field, command] : fields.commands) {
-    words.insert(words.end(), command.begin(), command.end());
+    words.append_range(command);
   }
   return words;
 }
@@ -203,7 +204,7 @@ AuditPlan AuditPlanOf(const TargetInfo& info, const TargetOptions& options, cons
   if (brief && plan.restart != AuditPlan::kNever) plan.restart = AuditPlan::kUnknown;
   for (const TargetFlag& flag : info.flags) {
     const std::string value = options.Flag(flag.name, flag.values.empty() ? "" : flag.values[0]);
-    if (std::ranges::contains(fields.restart_unless, flag.name + "=" + value))
+    if (std::ranges::contains(fields.restart_unless, Format("{}={}", flag.name, value)))
       plan.restart = AuditPlan::kNever;
   }
   for (const auto& entry : fields.commands) {

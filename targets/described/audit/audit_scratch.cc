@@ -10,6 +10,7 @@
 #include <filesystem>
 
 #include "harness/base/child_mounts.h"
+#include "harness/base/format.h"
 
 namespace cleave {
 namespace {
@@ -21,7 +22,7 @@ constexpr int kOpenScratch = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
 
 }  // namespace
 
-AuditScratch::AuditScratch(const ScopedFd& view) : outer_(std::string(kScratchPrefix) + "XXXXXX") {
+AuditScratch::AuditScratch(const ScopedFd& view) : outer_(Format("{}XXXXXX", kScratchPrefix)) {
   if (view.get() >= 0) {
     outer_ = "/run/cleave-audit-XXXXXX";
     WithOwnMounts([&] {
@@ -41,11 +42,11 @@ AuditScratch::AuditScratch(const ScopedFd& view) : outer_(std::string(kScratchPr
 AuditScratch::~AuditScratch() {
   std::error_code ignored;
   const int root = root_of_view_.get();
-  const std::string start = root < 0 ? "" : "/proc/self/fd/" + std::to_string(root);
+  const std::string start = root < 0 ? "" : Format("/proc/self/fd/{}", root);
   std::filesystem::remove_all(start + outer_, ignored);
 }
 
-std::string AuditScratch::path() const { return outer_ + "/" + kInnerScratch; }
+std::string AuditScratch::path() const { return Format("{}/{}", outer_, kInnerScratch); }
 
 void RemoveDeadAuditScratch() {
   namespace fs = std::filesystem;

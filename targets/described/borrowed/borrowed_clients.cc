@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/run/faults/finish_within.h"
@@ -78,10 +79,12 @@ asio::awaitable<bool> BorrowedClients::Ready(Placeholders values, std::chrono::m
     if (tries && RefusesForGood(error)) {
       refusals_.functions = offer_.functions;  // A search goes on with other data types.
       refusals_.across_shards = error.symbol == kAcrossShards;
-      throw std::runtime_error("the server refuses what the client needs: " + FirstLineOf(error));
+      throw std::runtime_error(
+          Format("the server refuses what the client needs: {}", FirstLineOf(error)));
     }
-    last.failure = (tries ? "the trial of \"client\" at " : "\"client\" at ") + url.PublicText() +
-                   " failed: " + FirstLineOf(error);
+    last.failure =
+        Format("{} {} failed: {}", tries ? "the trial of \"client\" at" : "\"client\" at",
+               url.PublicText(), FirstLineOf(error));
     last.next_trial = std::chrono::steady_clock::now() + (tries ? 1 : 0) * kPauseAfterTrial;
   }
   if (tries) trying_ = false;
@@ -105,20 +108,20 @@ asio::awaitable<void> BorrowedClients::Try(StoreUrl url) {
       co_await protocol_->Prepare(url, &refusals);
       co_await TryFunctions(url, &refusals);
       if (refusals.functions.empty() || !protocol_->Simplify()) {
-        refusals_.notes.insert(refusals_.notes.end(), refusals.notes.begin(), refusals.notes.end());
+        refusals_.notes.append_range(refusals.notes);
         refusals_.functions = refusals.functions;
         refusals_.promise = refusals.promise;
         refusals_.unordered_keys = refusals.unordered_keys;
         co_return;
       }
-      refused = "the function " + refusals.functions.front();
+      refused = Format("the function {}", refusals.functions.front());
     } catch (const StoreError& error) {
       if (!RefusesForGood(error) || !protocol_->Simplify()) throw;
       refused = FirstLineOf(error);
     }
     refusals_.notes.push_back(
-        "the client uses plainer statements, because the server refuses the usual ones (" +
-        refused + ")");
+        Format("the client uses plainer statements, because the server refuses the usual ones ({})",
+               refused));
   }
 }
 
@@ -137,8 +140,9 @@ asio::awaitable<void> BorrowedClients::TryFunctions(StoreUrl url, Refusals* refu
     } catch (const StoreError& error) {
       if (!RefusesForGood(error)) throw;
       refusals->functions.emplace_back(call.f);
-      refusals->notes.push_back("the function " + invocation.f + " is left out, because the " +
-                                "server refuses it (" + FirstLineOf(error).substr(0, 80) + ")");
+      refusals->notes.push_back(
+          Format("the function {} is left out, because the server refuses it ({})", invocation.f,
+                 FirstLineOf(error).substr(0, 80)));
     }
   }
 }

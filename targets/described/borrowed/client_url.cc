@@ -5,8 +5,9 @@
 #include <re2/re2.h>
 
 #include <algorithm>
-#include <sstream>
 
+#include "harness/base/format.h"
+#include "harness/base/split.h"
 #include "harness/record/logins/secrets.h"
 #include "targets/described/description.h"
 #include "targets/described/description_reader.h"
@@ -48,8 +49,7 @@ struct ClientUrlParts {
                            R"((?:/([^?\s]*))?(?:\?(.+))?)");
     std::string query;
     fits = RE2::FullMatch(text, kForm, &scheme, &user, &password, &port, &path, &query);
-    std::istringstream list(query);
-    for (std::string one; std::getline(list, one, '&');) {
+    for (const std::string& one : SplitAt(query, '&')) {
       const size_t equals = one.find('=');
       fits = fits && equals != std::string::npos;
       parameters[one.substr(0, equals)] = one.substr(equals + 1);
@@ -69,7 +69,7 @@ bool LeavesOutcomeOpen(ClientUrl::Protocol protocol, const std::string& code) {
 
 void ReadDefiniteErrors(const JsonReader& in, ClientUrl* client) {
   const LentProtocol& protocol = kLentProtocols[client->protocol];
-  const std::string what = std::string("a list of ") + protocol.codes;
+  const std::string what = Format("a list of {}", protocol.codes);
   const Json* list = in.Find("definite");
   if (list == nullptr) return;
   if (!list->is_array()) in.Expect("definite", what, *list);
@@ -81,7 +81,7 @@ void ReadDefiniteErrors(const JsonReader& in, ClientUrl* client) {
       in.Expect("definite", what, item);
     }
     if (LeavesOutcomeOpen(client->protocol, code)) {
-      in.Fail("\"definite\" cannot have " + code + ": after it, a commit may have happened");
+      in.Fail(Format("\"definite\" cannot have {}: after it, a commit may have happened", code));
     }
     client->definite.push_back(code);
   }
@@ -103,7 +103,7 @@ StoreUrl ClientUrl::On(const Placeholders& values) const {
   for (const auto& [name, value] : parts.parameters) url.parameters[name] = filled(value);
   const std::string port = parts.port.empty() ? kLentProtocols[protocol].port : filled(parts.port);
   if (!RE2::FullMatch(port, R"(([1-9]\d*))", &url.port)) {
-    throw std::runtime_error("the URL of \"client\" has no port, but '" + port + "'");
+    throw std::runtime_error(Format("the URL of \"client\" has no port, but '{}'", port));
   }
   return url;
 }
@@ -121,7 +121,7 @@ void ReadClientUrl(const DescriptionReader& in, UserDescription* out) {
   const auto* const protocol = std::ranges::find_if(
       kLentProtocols, [&](const auto& one) { return scheme == one.scheme || scheme == one.alias; });
   if (protocol == std::end(kLentProtocols)) {
-    std::string what = std::string(kCommandExpected) + ", or one of these URLs:";
+    std::string what = Format("{}, or one of these URLs:", kCommandExpected);
     for (const LentProtocol& one : kLentProtocols) what.append(" ").append(one.example);
     in.Expect("client", what, client.text);
   }
@@ -129,21 +129,24 @@ void ReadClientUrl(const DescriptionReader& in, UserDescription* out) {
   const ClientUrlParts parts(client.text);
   if (!parts.fits || !RE2::FullMatch(parts.path, protocol->path) ||
       (parts.user.empty() && client.protocol <= ClientUrl::kMysql)) {
-    in.Expect("client", std::string("a URL of the form ") + protocol->example, client.text);
+    in.Expect("client", Format("a URL of the form {}", protocol->example), client.text);
   }
   for (const auto& [name, value] : parts.parameters) {
-    if (client.protocol != ClientUrl::kPostgres) in.Fail("the URL of \"client\" takes no ?" + name);
+    if (client.protocol != ClientUrl::kPostgres)
+      in.Fail(Format("the URL of \"client\" takes no ?{}", name));
     if (std::ranges::contains(kClientUrlParameters, name)) continue;
     in.Fail(UnknownWord("parameter in the URL of \"client\"", name, kClientUrlParameters));
   }
   if (json->is_object()) ReadDefiniteErrors(fields, &client);
   const TargetInfo lender = client.Lender();
-  in.Require("start", std::string(kCommandExpected) + " (for a store that is running already, " +
-                          "use `cleave test " + lender.name + " --connect URL`)");
+  in.Require("start",
+             Format("{} (for a store that is running already, use `cleave test {} --connect URL`)",
+                    kCommandExpected, lender.name));
   for (const TargetFlag& flag : lender.flags) {
     const Json* settings = in.Find("settings");
     if (std::ranges::contains(kLentFlags, flag.name) && settings && settings->contains(flag.name))
-      in.Fail("\"settings\" cannot have " + flag.name + ", because the client has --" + flag.name);
+      in.Fail(
+          Format("\"settings\" cannot have {}, because the client has --{}", flag.name, flag.name));
   }
   out->offers = lender.offers;
 }
@@ -164,8 +167,10 @@ void LendClient(const ClientUrl& client, TargetInfo* info) {
   }
   for (const TargetFlag& flag : info->flags) info->connect.flags.push_back(flag.name);
   info->connect.why_not = [name = info->name, other = lender.name](const TargetOptions&) {
-    return name + " borrows a client, and tests only servers that Cleave starts. For a running " +
-           "store, use `cleave test " + other + " --connect URL`, which keeps away from your data";
+    return Format(
+        "{} borrows a client, and tests only servers that Cleave starts. For a running store, use "
+        "`cleave test {} --connect URL`, which keeps away from your data",
+        name, other);
   };
 }
 

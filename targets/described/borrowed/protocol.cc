@@ -1,6 +1,7 @@
 // The protocols of Redis and etcd. Each client talks to the server of its own node.
 #include "targets/described/borrowed/protocol.h"
 
+#include "harness/base/format.h"
 #include "targets/common/client_parts.h"
 #include "targets/common/http_client.h"
 #include "targets/etcd/clients.h"
@@ -51,8 +52,8 @@ class BorrowedRedis : public BorrowedProtocol {
       co_await AskBorrowedRedis(*connection, read);
     } catch (const StoreError& error) {
       if (!HasCode(error, "CROSSSLOT") && !HasCode(error, "CLUSTERDOWN")) co_return;
-      throw StoreError(kAcrossShards, "transactions across shards are not supported (" +
-                                          std::string(error.what()) + ")");
+      throw StoreError(kAcrossShards,
+                       Format("transactions across shards are not supported ({})", error.what()));
     }
   }
   std::unique_ptr<Client> Open(const StoreUrl& url) override {
@@ -65,7 +66,7 @@ class BorrowedRedis : public BorrowedProtocol {
   /// An error inside a transaction has another symbol, because the other commands were executed.
   bool HasCode(const StoreError& error, const std::string& code) const override {
     return (error.symbol == "redis-error" || error.definite) &&
-           (error.what() + std::string(" ")).starts_with(code + " ");
+           (Format("{} ", error.what())).starts_with(code + " ");
   }
 
  private:

@@ -2,6 +2,7 @@
 // workload `sql` finds out by itself which of its features a server lacks.
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "targets/common/client_parts.h"
 #include "targets/described/borrowed/protocol.h"
 #include "targets/described/borrowed/sql_login.h"
@@ -108,8 +109,8 @@ class BorrowedSql : public BorrowedProtocol {
     if (!postgres_ || options_.interface != "sql") co_return;
     const std::string refusal = co_await RefusalOf(*connection, "VACUUM ANALYZE kv");
     if (refusal.empty()) co_return;
-    refusals->notes.push_back("VACUUM is left out, because the server refuses it (" + refusal +
-                              ")");
+    refusals->notes.push_back(
+        Format("VACUUM is left out, because the server refuses it ({})", refusal));
   }
 
   bool Simplify() override { return postgres_ && !std::exchange(plain_, true); }
@@ -153,13 +154,13 @@ class BorrowedSql : public BorrowedProtocol {
       sessions_->first_statement = refusal.empty() ? set + level_ : "";
       if (shown.empty() ? refusal.empty() : std::ranges::find(kLevelsFromStrongest, shown) <= level)
         break;
-      if (why.empty()) why = refusal.empty() ? "it gives " + shown + " instead" : refusal;
+      if (why.empty()) why = refusal.empty() ? Format("it gives {} instead", shown) : refusal;
       if (level_.starts_with("read ")) break;  // No server has less than that.
     }
     if (why.empty()) co_return;
-    refusals->notes.push_back("the server refuses the isolation level " + wanted_ + " (" + why +
-                              "), so transactions run at " +
-                              (sessions_->first_statement.empty() ? "its usual level" : level_));
+    refusals->notes.push_back(
+        Format("the server refuses the isolation level {} ({}), so transactions run at {}", wanted_,
+               why, sessions_->first_statement.empty() ? "its usual level" : level_));
     sessions_->statements.lock_to_swap = true;
     refusals->promise = PromiseOfLevel();
   }

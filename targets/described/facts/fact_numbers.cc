@@ -3,9 +3,8 @@
 
 #include <re2/re2.h>
 
-#include <sstream>
-
 #include "harness/base/json_reader.h"
+#include "harness/base/split.h"
 #include "harness/base/text.h"
 #include "targets/described/requests/response_value.h"
 
@@ -15,8 +14,7 @@ namespace {
 /// Without its leading zeros, the longer of two numbers is the greater one.
 std::vector<std::pair<size_t, std::string>> PartsOfPosition(const Json& position) {
   std::vector<std::pair<size_t, std::string>> parts;
-  std::istringstream text(Lowercase(PlainText(position)));
-  for (std::string digits; std::getline(text, digits, '/');) {
+  for (std::string& digits : SplitAt(Lowercase(PlainText(position)), '/')) {
     digits.erase(0, digits.find_first_not_of('0'));
     parts.emplace_back(digits.size(), digits);
   }

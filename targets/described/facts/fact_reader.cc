@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
@@ -26,7 +27,7 @@ Json NamedFacts(const Json& values, const std::vector<std::string>& names) {
     if (values[name].is_number()) continue;
     const std::string text = DumpJson(values[name]);
     if (text.size() <= kLongestFact) continue;
-    named[name] = FirstBytes(text, 60) + "… #" + std::to_string(std::hash<std::string>()(text));
+    named[name] = Format("{}… #{}", FirstBytes(text, 60), std::hash<std::string>()(text));
   }
   return named;
 }
@@ -116,7 +117,7 @@ ToldFacts FactReader::TakeAnswers(const std::string& node, const FactSource& sou
   const Json values = source.ValuesOfAnswer(first);
   if (!values.is_object() || values.empty()) {
     accounts_[&source].failure =
-        first.yes() ? "lacks the values: " + first.output : ProbeFailure(first);
+        first.yes() ? Format("lacks the values: {}", first.output) : ProbeFailure(first);
     return {{node}};
   }
   if (std::string& example = accounts_[&source].example; example.empty()) example = first.output;
@@ -157,32 +158,35 @@ std::vector<FactGap> FactReader::GapsOf(const FactSource& source, const Account&
   const bool owed = !source.log && !source.optional;
   if (account.example.empty()) {
     return {{source.field,
-             source.log ? "no line of a log matches" : "it " + QuotedFact(account.failure), owed}};
+             source.log ? "no line of a log matches" : Format("it {}", QuotedFact(account.failure)),
+             owed}};
   }
   std::vector<FactGap> gaps;
   std::set<std::string> names = source.declared;
   if (!account.roles.empty()) names.insert("term");
   for (const std::string& name : names) {
     if (account.usable.contains(name)) continue;
-    const std::string subject = "\"" + name + "\" of " + source.field;
+    const std::string subject = Format("\"{}\" of {}", name, source.field);
     const bool declared = source.declared.contains(name);
     if (account.unusable.contains(name)) {
-      gaps.push_back({subject,
-                      "Cleave cannot use a value such as " + QuotedFact(account.unusable.at(name)),
-                      declared || !account.heard});
+      gaps.push_back(
+          {subject,
+           Format("Cleave cannot use a value such as {}", QuotedFact(account.unusable.at(name))),
+           declared || !account.heard});
     } else {
       // Even in an optional source, the name in a rule may be misspelt. But a store that
       // elects by a lease has roles and no terms, so only a term that the file names is owed.
       const bool of_rule = !source.log && source.rules.Names().contains(name);
-      gaps.push_back({subject, "it is missing in " + QuotedFact(account.example),
+      gaps.push_back({subject, Format("it is missing in {}", QuotedFact(account.example)),
                       of_rule || (owed && declared)});
     }
   }
   if (!account.heard && gaps.empty()) {
-    gaps.push_back({source.field, "it lacks the values: " + QuotedFact(account.example), owed});
+    gaps.push_back(
+        {source.field, Format("it lacks the values: {}", QuotedFact(account.example)), owed});
   }
   if (led_ && !account.led && !account.roles.empty() && !source.log) {
-    gaps.push_back({"\"role\" of " + source.field,
+    gaps.push_back({Format("\"role\" of {}", source.field),
                     WhyNoLeaderAmong({account.roles.begin(), account.roles.end()})});
   }
   return gaps;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
@@ -53,8 +54,8 @@ class ComparisonParser {
 
  private:
   [[noreturn]] void Expected(const std::string& what) const {
-    const std::string place = rest_.empty() ? "at its end" : "before '" + std::string(rest_) + "'";
-    throw std::invalid_argument("expected " + what + " " + place);
+    const std::string place = rest_.empty() ? "at its end" : Format("before '{}'", rest_);
+    throw std::invalid_argument(Format("expected {} {}", what, place));
   }
 
   bool Skip(std::string_view symbol, std::string_view word = "") {
@@ -99,7 +100,8 @@ class ComparisonParser {
 
   RuleSide Call(const std::string& function) {
     if (function != "max" && function != "min") {
-      throw std::invalid_argument("expected max or min instead of the function '" + function + "'");
+      throw std::invalid_argument(
+          Format("expected max or min instead of the function '{}'", function));
     }
     RuleSide best = Sum();
     if (!rest_.starts_with(',')) Expected("a comma");
@@ -122,8 +124,7 @@ class ComparisonParser {
 
 FactRule::FactRule(const std::string& text) : text_(WithoutBlanksAround(text)) {
   if (text_.size() > kLongestComparison) {
-    throw std::invalid_argument("expected at most " + std::to_string(kLongestComparison) +
-                                " characters");
+    throw std::invalid_argument(Format("expected at most {} characters", kLongestComparison));
   }
   ComparisonParser parser(text_);
   holds_ = parser.Parse();

@@ -5,10 +5,11 @@
 
 #include <algorithm>
 #include <bit>
-#include <sstream>
 
 #include "harness/base/duration.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
+#include "harness/base/split.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "targets/described/described_commands.h"
@@ -25,8 +26,7 @@ void ReadFactPositions(const JsonReader& in, FactSource* source) {
   const std::string what = R"(the values that each position determines, e.g. {"index": ["hash"]})";
   for (const auto& [names, values] : in.Object("at", what).items()) {
     FactPosition& position = source->positions.emplace_back();
-    std::istringstream words(WithReplaced(names, ',', ' '));
-    for (std::string name; words >> name;) position.names.push_back(name);
+    position.names.append_range(SplitWords(WithReplaced(names, ',', ' ')));
     if (position.names.empty()) in.Expect("at", what, names);
     position.values = in.Words("at", what, values);
   }
@@ -133,8 +133,7 @@ Json FactSource::ValuesOfAnswer(const ProbeAnswer& answer) const {
   Json values = TryParseJson(answer.output);
   if (!values.is_object()) {
     values = nullptr;
-    std::istringstream lines(answer.output);
-    for (std::string line; std::getline(lines, line);) {
+    for (const std::string& line : SplitLines(answer.output)) {
       const size_t equals = line.find('=');
       if (equals == std::string::npos) continue;
       values[line.substr(0, equals)] = WithoutLastBlanks(line.substr(equals + 1));
@@ -182,7 +181,7 @@ std::vector<FactSource> ReadFactSources(const JsonReader& in, const ProbeReader&
   }
   for (const Json& entry : *list) {
     FactSource source;
-    source.field = "facts[" + std::to_string(sources.size()) + "]";
+    source.field = Format("facts[{}]", sources.size());
     const JsonReader part = in.Part(source.field, entry);
     ReadFactPositions(part, &source);
     source.rules = ReadStateRules(part);

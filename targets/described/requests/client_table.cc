@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "workloads/types/data_types.h"
@@ -77,7 +78,7 @@ TableFunction ReadTableFunction(const JsonReader& in, const FunctionOfType& know
   if (AnswerShapeOf(known.type, known.name) != AnswerShape::kNothing) use.takes = {"value"};
   if (known.name == "cas") use.takes = {"before"};
   const NodeProbe probe =
-      probes.Read(in, known.name, "client." + known.type + "." + known.name, use);
+      probes.Read(in, known.name, Format("client.{}.{}", known.type, known.name), use);
   TableFunction function = {known.type, known.name, probe,
                             WriterAmong(probe.requests(), known.name), known.absent};
 

@@ -4,6 +4,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 #include "harness/run/nodes/command.h"
 #include "targets/described/requests/bash_line.h"
@@ -25,7 +26,7 @@ class StreamInMemory {
   std::string Content() const { return ContentOfFile(Path()); }
 
  private:
-  std::string Path() const { return "/proc/self/fd/" + std::to_string(fd()); }
+  std::string Path() const { return Format("/proc/self/fd/{}", fd()); }
 
   ScopedFd file_;
 };
@@ -55,13 +56,13 @@ class CommandChannel : public RequestChannel {
       }
     } while (process.Running());
     const std::string ending = process.End();
-    if (process.exit_code() < 0) throw StoreError("crash", "the command was " + ending);
+    if (process.exit_code() < 0) throw StoreError("crash", Format("the command was {}", ending));
 
     Response response;
     response.sense = form.lines.empty() ? Response::kSuccess : Response::kUntold;
     if (!process.succeeded()) response.sense = Response::kOtherError;
     response.status_in_file = response.status = process.exit_code();
-    response.status_words = "exit code " + std::to_string(response.status);
+    response.status_words = Format("exit code {}", response.status);
     response.body = output.Content();
     response.errors = errors.Content();
     co_return response;

@@ -1,6 +1,7 @@
 // Sends the requests of a target file over HTTP/1.1.
 #include <re2/re2.h>
 
+#include "harness/base/format.h"
 #include "targets/common/http_client.h"
 #include "targets/described/requests/channel.h"
 
@@ -66,7 +67,7 @@ class HttpChannel : public RequestChannel {
     Response response;
     response.sense = SenseOfHttpStatus(reply.status);
     response.status_in_file = response.status = reply.status;
-    response.status_words = "status " + std::to_string(reply.status);
+    response.status_words = Format("status {}", reply.status);
     response.body = std::move(reply.body);
     response.headers = std::move(reply.headers);
     co_return response;

@@ -4,6 +4,7 @@
 
 #include <optional>
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "targets/common/http_client.h"
 #include "targets/common/store_socket.h"
@@ -46,7 +47,7 @@ class LineChannel : public RequestChannel {
     try {
       co_await ReadUpTo(form.framing.greeting);
     } catch (const StoreError& error) {
-      throw StoreError(error.symbol, std::string("the greeting: ") + error.what(), true);
+      throw StoreError(error.symbol, Format("the greeting: {}", error.what()), true);
     }
   }
 
@@ -59,9 +60,10 @@ class LineChannel : public RequestChannel {
       closed_ = size == 0;
       if (closed_ && (end.empty() || may_close) && !text.empty()) co_return text;
       if (closed_) {
-        throw StoreError("connection-closed", "the server closed the connection after " +
-                                                  std::to_string(text.size()) +
-                                                  " bytes, before the \"end\" " + DumpJson(end));
+        throw StoreError(
+            "connection-closed",
+            Format("the server closed the connection after {} bytes, before the \"end\" {}",
+                   text.size(), DumpJson(end)));
       }
       const size_t searched = text.size() - std::min(text.size(), end.size());
       text.append(chunk_, 0, size);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/record/logins/secrets.h"
 
@@ -43,7 +44,7 @@ class Interpreter {
       const std::string unmet = WhyNoSuccess();
       answer_.by_guess = form_.guessed && !unmet.empty() && !answer_.web_page;
       if (unmet.empty()) answer_.means = "ok";
-      if (!unmet.empty()) answer_.why += ", but " + Redact(unmet);
+      if (!unmet.empty()) answer_.why += Format(", but {}", Redact(unmet));
     }
     for (const auto& [key, place] : form_.taken) {
       // These are paths within each object of a dump.
@@ -100,11 +101,11 @@ class Interpreter {
     if (answer_.means == "ok" && place.otherwise && value && IsLeftOut(*value))
       value = place.otherwise;
     if (answer_.means == "ok" && (name == "value" || name == "before") && CutsNumber(place)) {
-      answer_.lacks = "\"" + name + "\" (" + place.Words() + " takes a part of a longer number)";
+      answer_.lacks = Format("\"{}\" ({} takes a part of a longer number)", name, place.Words());
     }
     if (value) (*into)[name] = std::move(*value);
     if (!value && answer_.means == "ok" && answer_.lacks.empty()) {
-      answer_.lacks = "\"" + name + "\" (" + place.Words() + ")";
+      answer_.lacks = Format("\"{}\" ({})", name, place.Words());
     }
   }
 
@@ -119,7 +120,8 @@ class Interpreter {
             !found.is_null() || (body.is_discarded() && condition.field.steps.empty());
         const std::string text = found.is_null() ? "" : PlainText(found);
         if (there && RE2::PartialMatch(text, *Filled(condition.match))) continue;
-        return condition.field.path + " does not match " + DumpJson(condition.match->pattern());
+        return Format("{} does not match {}", condition.field.path,
+                      DumpJson(condition.match->pattern()));
       }
       const Json wanted = condition.other ? Find(*condition.other, false).value_or(Json())
                                           : NumberIfDigits(filler_.Typed(condition.wanted));
@@ -127,8 +129,8 @@ class Interpreter {
       if (found == wanted && !both_missing && (!body.is_string() || !found.is_null())) continue;
       if (wanted.is_null() && !condition.other && IsLeftOut(found)) continue;
       if (body.is_discarded() && condition.field.steps.empty() && wanted == "") continue;
-      return condition.field.path + " is " + FirstBytes(Redact(DumpJson(found)), kQuotedBytes) +
-             ", and not " + DumpJson(wanted);
+      return Format("{} is {}, and not {}", condition.field.path,
+                    FirstBytes(Redact(DumpJson(found)), kQuotedBytes), DumpJson(wanted));
     }
     return "";
   }
@@ -160,7 +162,7 @@ class Interpreter {
   std::string WhyNoSuccess() const {
     if (answer_.web_page) return "it is a web page";
     if (form_.expect_text && !Matches(form_.expect_text)) {
-      return "it does not match " + DumpJson(form_.expect_text->pattern());
+      return Format("it does not match {}", DumpJson(form_.expect_text->pattern()));
     }
     const bool expects = form_.expect_text || !form_.expect.empty();
     if (expects || response_.sense == Response::kSuccess) return Unmet(form_.expect);
@@ -252,8 +254,9 @@ std::string RequestAnswer::Quote() const {
     HideAllTexts(&shape);
     return FirstBytes(PlainText(shape), kQuotedBytes);
   }
-  const std::string both = WithoutLastBlanks(FirstBytes(response.body, kSearchedBytes)) + " " +
-                           FirstBytes(response.errors, kSearchedBytes);
+  const std::string both =
+      Format("{} {}", WithoutLastBlanks(FirstBytes(response.body, kSearchedBytes)),
+             FirstBytes(response.errors, kSearchedBytes));
   std::string text = WithoutSecretMembers(Redact(std::string(WithoutBlanksAround(both))));
   if (text.empty()) return "an empty body";
   static const RE2 kBreaks(R"([\x00-\x1f]\s*)", RE2::Latin1);
@@ -265,7 +268,7 @@ RequestAnswer Interpret(const RequestForm& form, const RequestFiller& filler, Re
   RequestAnswer answer;
   answer.response = std::move(response);
   answer.body = ParseBody(answer.response.body);
-  answer.why = "got " + answer.response.status_words;
+  answer.why = Format("got {}", answer.response.status_words);
   answer.web_page = !form.bare && IsWebPage(answer.response);
   answer.secret = form.hides_values;
   Interpreter(form, filler, &answer).Decide();

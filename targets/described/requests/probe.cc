@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
 #include "harness/record/logins/secrets.h"
@@ -36,7 +37,7 @@ std::string ProbeAnswer::Words() const {
   std::string text = Redact(WithoutLastBlanks(output));
   if (text.size() > kShownBytes) text = "…" + text.substr(text.size() - kShownBytes);
   for (size_t at = 0; (at = text.find('\n', at)) != std::string::npos;) text.insert(++at, "  ");
-  return text.empty() ? ending : ending + ": " + text;
+  return text.empty() ? ending : Format("{}: {}", ending, text);
 }
 
 std::string ProbeFailure(const ProbeAnswer& answer) {
@@ -62,7 +63,7 @@ std::vector<RequestForm> ProbeReader::ReadSteps(const JsonReader& in, const std:
   std::vector<RequestForm> forms;
   std::set<std::string> given = use.given;
   for (Json step : steps) {
-    const std::string place = steps.size() > 1 ? "[" + std::to_string(forms.size()) + "]" : "";
+    const std::string place = steps.size() > 1 ? Format("[{}]", forms.size()) : "";
     if (IsUrlOfRequest(step)) step = {{"url", step}};
     if (step.is_array()) step = {{"command", step}};
     if (!step.is_object()) {

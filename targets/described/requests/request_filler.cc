@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "harness/base/base64.h"
+#include "harness/base/format.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/record/logins/store_url.h"
 #include "harness/run/client.h"
@@ -29,8 +30,10 @@ std::string EscapedValue(const std::string& text, RequestFiller::Escape escape) 
 uint64_t NumberOfKey(const std::string& key) {
   static const RE2 kKey(R"(k?(\d+))");
   if (uint64_t number = 0; RE2::FullMatch(key, kKey, &number)) return number;
-  throw EnvironmentError("the key " + key + " cannot become a number. On a running store, a " +
-                         "number could not keep the run away from your data");
+  throw EnvironmentError(
+      Format("the key {} cannot become a number. On a running store, a number could not keep the "
+             "run away from your data",
+             key));
 }
 
 size_t LineBreaksIn(const std::string& text) {
@@ -99,7 +102,7 @@ std::map<std::string, std::string> RequestFiller::Headers(const RequestForm& for
     if (LacksValue(text) || std::ranges::any_of(PlaceholdersIn(text), awaited)) continue;
     headers[name] = Text(text);
     if (LineBreaksIn(headers[name]) == 0) continue;
-    throw StoreError("malformed-request", "the header " + name + " has a line break", true);
+    throw StoreError("malformed-request", Format("the header {} has a line break", name), true);
   }
   return headers;
 }

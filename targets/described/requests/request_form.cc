@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
@@ -82,7 +83,7 @@ class RequestReader {
     keys.insert(keys.end(), {"expect", "guessed", "answers"});
     if (form_.given.contains("key") && form_.given.contains("value")) keys.emplace_back("replaces");
     if (form_.given.contains("value")) keys.emplace_back("retry");
-    keys.insert(keys.end(), takes_.begin(), takes_.end());
+    keys.append_range(takes_);
     in.RequireKeys(keys, {keys.front()});
   }
 
@@ -199,7 +200,7 @@ class RequestReader {
     }
     if (!form_.host.starts_with('{')) form_.server_name = std::exchange(form_.host, "{ip}");
     form_.encrypted = scheme.ends_with('s');
-    form_.title = login.empty() ? url : scheme + "://" + url.substr(url.find('@') + 1);
+    form_.title = login.empty() ? url : Format("{}://{}", scheme, url.substr(url.find('@') + 1));
     if (!login.empty() && !login.contains(':')) login += ':';
     form_.login = Template(in, PercentDecoded(login));
     for (std::string* part : {&form_.host, &form_.port, &form_.path}) *part = Template(in, *part);
@@ -225,7 +226,7 @@ class RequestReader {
     for (const auto& [name, value] : in.Object(key, what).items()) {
       if (!value.is_string() || !RE2::FullMatch(name, kName)) in.Expect(key, what, name);
       if (RE2::FullMatch(name, kOwn))
-        in.Fail("remove " + name + " from \"headers\": Cleave sets it");
+        in.Fail(Format("remove {} from \"headers\": Cleave sets it", name));
       const std::string text = Template(in, value.get<std::string>());
       if (Lowercase(name) == "authorization" && PlaceholdersIn(text).empty()) {
         AddSecret(text.substr(text.rfind(' ') + 1));
@@ -294,7 +295,7 @@ class RequestReader {
       in.Expect("answers", R"(a list such as [{"status": 404, "means": "absent"}])", *list);
     }
     for (size_t i = 0; i < list->size(); ++i) {
-      form_.answers.push_back(Rule(in.Part("answers[" + std::to_string(i) + "]", (*list)[i])));
+      form_.answers.push_back(Rule(in.Part(Format("answers[{}]", i), (*list)[i])));
       form_.answers.back().shared = shared;
     }
   }

@@ -1,7 +1,8 @@
 // See request_sender.h.
 #include "targets/described/requests/request_sender.h"
 
-#include "harness/base/words.h"
+#include "harness/base/format.h"
+#include "harness/base/status.h"
 #include "harness/run/sleep.h"
 
 namespace cleave {
@@ -35,9 +36,9 @@ std::unique_ptr<RequestChannel> RequestSender::Open(const RequestForm& form,
     }
     const char* const trust = files.trusts_anyone ? "any" : "";
     const char* const protocol = form.grpc ? "h2" : "";
-    TlsContext& known = shared_->tls[Join(
-        {files.authorities, files.certificate, files.key, trust, protocol, files.server_name},
-        "\n")];
+    TlsContext& known =
+        shared_->tls[Format("{}\n{}\n{}\n{}\n{}\n{}", files.authorities, files.certificate,
+                            files.key, trust, protocol, files.server_name)];
     if (!known) known = MakeTlsContext(files, protocol);
     tls = known;
   }
@@ -77,8 +78,8 @@ asio::awaitable<RequestAnswer> RequestSender::Send(const ResponseAccount::Sent& 
   Route route = form.transport == Transport::kCommand ? Route() : RouteOf(form, filler);
   route.timeout = sent.timeout;
   if (!filler.node().contains(kUrlOfConnect)) co_return co_await Exchange(sent, route, filler);
-  if (const std::string why = WhyNotToSend(form, route, filler.node()); !why.empty()) {
-    throw RequestRefused(why);
+  if (const Status safe = CheckSecretsStaySafe(form, route, filler.node()); !safe) {
+    throw RequestRefused(safe.error());
   }
 
   Login& login = shared_->logins[sent.operation != nullptr ? "client" : form.field];
@@ -96,8 +97,8 @@ asio::awaitable<RequestAnswer> RequestSender::Send(const ResponseAccount::Sent& 
   login.accepted = login.accepted || answer.means == "ok" || answer.means == "absent";
   if (!RefusesLogin(answer, untried && !login.accepted)) co_return answer;
   account().Note(sent, answer, {Understanding::kUnexplained, "a refused login"});
-  login.refusal = route.Origin(form.transport) + " refuses the login of \"" + form.field +
-                  "\", which " + answer.why + ": " + answer.Quote();
+  login.refusal = Format("{} refuses the login of \"{}\", which {}: {}",
+                         route.Origin(form.transport), form.field, answer.why, answer.Quote());
   throw RequestRefused(login.refusal);
 }
 

@@ -3,6 +3,7 @@
 
 #include <cctype>
 
+#include "harness/base/format.h"
 #include "harness/record/logins/secrets.h"
 #include "workloads/types/data_types.h"
 
@@ -15,7 +16,7 @@ constexpr size_t kLongestTrait = 400, kMostBranches = 6;
 void AddSteadyWords(std::string_view text, std::string* words) {
   std::string word;
   bool steady = true;
-  for (const char c : std::string(text.substr(0, kLongestTrait)) + " ") {
+  for (const char c : Format("{} ", text.substr(0, kLongestTrait))) {
     const bool changes = (c >= '0' && c <= '9') || c == '=';
     if (changes || std::isalpha(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_') {
       word += c;
@@ -49,7 +50,7 @@ void AddShape(const Json& json, std::string* shape, std::string* words) {
 
 size_t ResponseAccount::Count(const Sent& sent, const Understanding& understood,
                               const std::vector<std::string>& traits) {
-  std::string name = sent.form.field + "\n" + understood.words;
+  std::string name = Format("{}\n{}", sent.form.field, understood.words);
   bool various = false;
   for (const std::string& trait : traits) {
     std::set<std::string>& known = branches_[name];

@@ -7,6 +7,7 @@
 #include <span>
 
 #include "harness/base/base64.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
 
@@ -110,7 +111,7 @@ std::optional<Json> ResponseValue::In(const Json& body) const {
 }
 
 std::string ResponseValue::Words() const {
-  if (!header.empty()) return "the header " + header;
+  if (!header.empty()) return Format("the header {}", header);
   if (!match) return path;
   return (steps.empty() ? "" : path + ", ") + DumpJson(match->pattern());
 }

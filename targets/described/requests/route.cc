@@ -5,6 +5,8 @@
 #include <charconv>
 
 #include "harness/base/base64.h"
+#include "harness/base/format.h"
+#include "harness/base/status.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/run/client.h"
 
@@ -25,7 +27,7 @@ std::string Route::Origin(Transport transport) const {
   std::string scheme = encrypted ? "https" : "http";
   if (transport == Transport::kLines) scheme = encrypted ? "tls" : "tcp";
   if (transport == Transport::kGrpc) scheme = encrypted ? "grpcs" : "grpc";
-  return scheme + "://" + HostAndPort(host, port);
+  return Format("{}://{}", scheme, HostAndPort(host, port));
 }
 
 uint16_t PortOfRequest(const RequestForm& form, const RequestFiller& filler) {
@@ -34,8 +36,8 @@ uint16_t PortOfRequest(const RequestForm& form, const RequestFiller& filler) {
   uint16_t port = 0;
   const char* const end = digits.data() + digits.size();
   if (std::from_chars(digits.data(), end, port).ptr == end && port != 0) return port;
-  throw EnvironmentError("\"" + form.field + "\": " + form.title + " has no port, but '" + digits +
-                         "'");
+  throw EnvironmentError(
+      Format("\"{}\": {} has no port, but '{}'", form.field, form.title, digits));
 }
 
 std::optional<bool> SchemeEncrypts(const std::string& scheme) {
@@ -76,7 +78,8 @@ Route RouteOf(const RequestForm& form, const RequestFiller& filler) {
     route.port = url.port;
     if (!form.OnlyConnects()) route.encrypted = encrypts.value_or(form.encrypted);
     if (encrypts || url.scheme.empty()) route.base = BaseOfPaths(url, form.path);
-    if (!url.user.empty() && !url.password.empty()) route.login = url.user + ":" + url.password;
+    if (!url.user.empty() && !url.password.empty())
+      route.login = Format("{}:{}", url.user, url.password);
   }
   route.exposed = encrypts == true && !route.encrypted;
   return route;
@@ -87,7 +90,7 @@ std::map<std::string, std::string> HeadersWithLogin(const RequestForm& form, con
   std::map<std::string, std::string> headers = filler.Headers(form);
   if (route.login.empty()) return headers;
   AddSecret(Base64Encode(route.login));
-  headers.emplace("authorization", "Basic " + Base64Encode(route.login));
+  headers.emplace("authorization", Format("Basic {}", Base64Encode(route.login)));
   return headers;
 }
 
@@ -107,13 +110,14 @@ bool CarriesSecret(const RequestForm& form, const Placeholders& node) {
          std::ranges::any_of(form.needed, secret_value);
 }
 
-std::string WhyNotToSend(const RequestForm& form, const Route& route, const Placeholders& node) {
-  if (!route.exposed || !CarriesSecret(form, node)) return "";
+Status CheckSecretsStaySafe(const RequestForm& form, const Route& route, const Placeholders& node) {
+  if (!route.exposed || !CarriesSecret(form, node)) return {};
   Route secure = route;
   secure.encrypted = true;
-  return "\"" + form.field + "\" would send a secret to " + route.Origin(form.transport) +
-         " without the TLS of your URL: let it use the clients' port, or " +
-         secure.Origin(form.transport);
+  return std::unexpected(
+      Format("\"{}\" would send a secret to {} without the TLS of your URL: let it use the "
+             "clients' port, or {}",
+             form.field, route.Origin(form.transport), secure.Origin(form.transport)));
 }
 
 }  // namespace cleave

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "harness/base/status.h"
 #include "harness/record/logins/store_url.h"
 #include "targets/described/requests/request_filler.h"
 
@@ -47,7 +48,7 @@ std::map<std::string, std::string> HeadersWithLogin(const RequestForm& form, con
 /// Whether the request has a login, a known secret, or a value of "setup".
 bool CarriesSecret(const RequestForm& form, const Placeholders& node);
 
-/// Why the request must not take this route; "" if it may.
-std::string WhyNotToSend(const RequestForm& form, const Route& route, const Placeholders& node);
+/// Whether the request may take this route.
+Status CheckSecretsStaySafe(const RequestForm& form, const Route& route, const Placeholders& node);
 
 }  // namespace cleave

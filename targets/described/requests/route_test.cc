@@ -91,11 +91,11 @@ TEST_F(RoutesTest, OnlyWhatARequestSendsItselfCountsAsItsPrefix) {
   const std::string clients = "http://{ip}:{port}";
   const std::string label = R"({"http": {"headers": {"User-Agent": "{prefix}"}}, "cleanup": )";
   EXPECT_FALSE(ClientGetsPrefix(File(clients, label + R"("http://{ip}/{prefix}"})"), "register"));
-  EXPECT_EQ(WhyNotSafe(File(clients, label + R"("http://{ip}/{prefix}"})"), "register"), "");
+  EXPECT_TRUE(CheckSparesUserData(File(clients, label + R"("http://{ip}/{prefix}"})"), "register"));
   for (const char* cleanup :
        {R"("http://{ip}/all"})", R"(["http://{ip}/{prefix}", "http://{ip}/all"]})",
         R"({"url": "http://{ip}/all", "expect": {"$": "{prefix}"}}})"}) {
-    EXPECT_THAT(WhyNotSafe(File(clients, label + cleanup), "register"),
+    EXPECT_THAT(CheckSparesUserData(File(clients, label + cleanup), "register").error_or(""),
                 testing::HasSubstr("\"cleanup\" does not get {prefix}"));
   }
 }

@@ -1,6 +1,7 @@
 // See send_probe.h.
 #include "targets/described/requests/send_probe.h"
 
+#include "harness/base/format.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/run/faults/finish_within.h"
 
@@ -24,7 +25,7 @@ ProbeAnswer::Kind KindOfAnswer(const RequestAnswer& answer) {
 
 Understanding UnderstandingOfProbe(const RequestAnswer& answer) {
   if (answer.ok()) return {Understanding::kOk, "succeeded"};
-  if (!answer.lacks.empty()) return {Understanding::kMisfit, "lacks " + answer.lacks};
+  if (!answer.lacks.empty()) return {Understanding::kMisfit, Format("lacks {}", answer.lacks)};
   if (!answer.means.empty()) return {Understanding::kExplained, answer.means};
   if (KindOfAnswer(answer) != ProbeAnswer::kUnexpected)
     return {Understanding::kUnexplained, "failed"};
@@ -54,7 +55,8 @@ asio::awaitable<void> SendSteps(RequestSender& sender, const NodeProbe& probe,
 
     result->kind = KindOfAnswer(answer);
     result->ending = answer.why;
-    if (!answer.lacks.empty()) result->ending += ", but the response lacks " + answer.lacks;
+    if (!answer.lacks.empty())
+      result->ending += Format(", but the response lacks {}", answer.lacks);
     const bool whole = !form.hides_values && (goes_on || answer.response.errors.empty());
     result->output = whole ? std::move(answer.response.body) : answer.Quote();
     if (!goes_on) co_return;
@@ -83,16 +85,16 @@ asio::awaitable<ProbeAnswer> SendProbe(std::shared_ptr<RequestSender> sender, No
   try {
     co_await FinishWithin(limit, SendSteps(*sender, probe, node, limit, &result));
   } catch (const StoreError& error) {
-    fail(ProbeAnswer::kFailed, std::string("failed: ") + error.what());
+    fail(ProbeAnswer::kFailed, Format("failed: {}", error.what()));
     if (error.symbol == "timeout") {
-      fail(ProbeAnswer::kLate, "got no response within " + std::to_string(limit.count()) + " ms");
+      fail(ProbeAnswer::kLate, Format("got no response within {} ms", limit.count()));
     }
   } catch (const RequestRefused& refusal) {
-    fail(ProbeAnswer::kForbidden, std::string("failed: ") + refusal.what());
+    fail(ProbeAnswer::kForbidden, Format("failed: {}", refusal.what()));
   } catch (const boost::system::system_error&) {
     throw;
   } catch (const std::runtime_error& error) {  // such as a certificate that "setup" has yet to make
-    fail(ProbeAnswer::kFailed, std::string("failed: ") + error.what());
+    fail(ProbeAnswer::kFailed, Format("failed: {}", error.what()));
   }
   co_return result;
 }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/history/service.h"
 #include "targets/described/errors.h"
@@ -39,7 +40,7 @@ class StepJudge {
         answer_(answer) {}
 
   StepOutcome Judge() const {
-    if (!answer_.lacks.empty()) return Misfit("lacks " + answer_.lacks);
+    if (!answer_.lacks.empty()) return Misfit(Format("lacks {}", answer_.lacks));
     if (answer_.means == "ok") return OfSuccess();
     if (answer_.means == "absent") return OfAbsence();
     if (HasValueInItsPlace()) {
@@ -100,7 +101,7 @@ class StepJudge {
   }
 
   Completion Failure(const std::string& code, const std::string& why, bool definite) const {
-    Completion completion = Refused(code, why + ": " + answer_.Quote());
+    Completion completion = Refused(code, Format("{}: {}", why, answer_.Quote()));
     const bool unwritten = step_ < function_.writer || (step_ == function_.writer && definite);
     if (!Reads() && !unwritten) completion.outcome = Outcome::kInfo;
     completion.served = false;
@@ -124,7 +125,7 @@ class StepJudge {
       }
       mend += R"(. If it is an error, add "expect". If it has the value, correct "value")";
     }
-    return {Failure("nonsense", "the response " + words, false),
+    return {Failure("nonsense", Format("the response {}", words), false),
             {Understanding::kMisfit, words, mend}};
   }
 
@@ -144,14 +145,15 @@ class StepJudge {
     Json value = answer_.taken.at(key);
     const std::string wanted = FitShape(shape.value_or(AnswerShape::kAny), &value);
     if (!wanted.empty()) {
-      return Misfit("has a \"" + key + "\" (" + place.Words() + ") that is not " + wanted);
+      return Misfit(Format("has a \"{}\" ({}) that is not {}", key, place.Words(), wanted));
     }
     if (compares) return value == call_.value.at(0) ? Next("acknowledged") : Mismatch(value);
 
-    Understanding understood = {Understanding::kOk, "the value at " + place.Words()};
+    Understanding understood = {Understanding::kOk, Format("the value at {}", place.Words())};
     if (value.is_null()) understood = {Understanding::kAbsent, "absent"};
     if (answer_.by_default) {
-      understood = {Understanding::kAbsent, "the \"default\", because it lacks " + place.Words()};
+      understood = {Understanding::kAbsent,
+                    Format("the \"default\", because it lacks {}", place.Words())};
     }
     return {Succeeded(std::move(value)), understood};
   }
@@ -159,10 +161,11 @@ class StepJudge {
   StepOutcome OfTransaction(const ResponseValue& place) const {
     std::optional<Json> steps = function_.steps->Answered(call_.value, answer_.taken.at("value"));
     if (!steps) {
-      return Misfit("has a \"value\" (" + place.Words() + ") that is not " +
-                    function_.steps->Wanted());
+      return Misfit(
+          Format("has a \"value\" ({}) that is not {}", place.Words(), function_.steps->Wanted()));
     }
-    return {Succeeded(std::move(*steps)), {Understanding::kOk, "the results at " + place.Words()}};
+    return {Succeeded(std::move(*steps)),
+            {Understanding::kOk, Format("the results at {}", place.Words())}};
   }
 
   StepOutcome Next(const std::string& words) const {
@@ -197,7 +200,8 @@ class StepJudge {
     Completion completion = Failure(code, answer_.why, known != nullptr && known->definite);
     completion.served = known != nullptr && known->answered;
     const std::string words = completion.outcome == Outcome::kFail ? "failed" : "outcome unknown";
-    if (known != nullptr) return {completion, {Understanding::kExplained, words + ": " + code}};
+    if (known != nullptr)
+      return {completion, {Understanding::kExplained, Format("{}: {}", words, code)}};
     const bool surprises = response.sense == Response::kSuccess;
     const std::string mend = surprises ? R"(an entry of "answers" can say what it means)" : "";
     return {completion, {Understanding::kUnexplained, words, mend}};

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 namespace {
 
@@ -27,7 +29,7 @@ struct NumbersOfText {
     std::string words;
     for (int64_t number = 0; RE2::Consume(&rest, kNumber, &words, &number);) {
       form += words + "#";
-      if (words.ends_with('k')) keys.push_back("k" + std::to_string(number));
+      if (words.ends_with('k')) keys.push_back(Format("k{}", number));
       numbers.push_back(number);
     }
     form += std::string(rest);

@@ -7,9 +7,9 @@
 #include <algorithm>
 #include <atomic>
 #include <boost/asio/experimental/awaitable_operators.hpp>
-#include <format>
 #include <list>
 
+#include "harness/base/format.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/sleep.h"
 #include "targets/described/requests/send_probe.h"
@@ -115,7 +115,7 @@ class TableClient : public Client {
   asio::awaitable<Completion> Send(const Invocation& call, RequestNumbers numbers) {
     const auto function = FunctionOfCall(state_->table, call);
     if (function == state_->table.end()) {
-      throw EnvironmentError("\"client\" has no request for " + call.f);
+      throw EnvironmentError(Format("\"client\" has no request for {}", call.f));
     }
     const std::string key = PlainText(call.key);
     const bool reads = IsReadFunction(call.f);
@@ -185,7 +185,7 @@ class TableClient : public Client {
     if (!text || !state_->absent_value || *text != *state_->absent_value) return;
     understood = {Understanding::kMisfit, "has a value that seems to stand for an absent key",
                   AdviceOnAbsence(sent.form, call, answer)};
-    outcome->completion = Refused("nonsense", "the response " + understood.words);
+    outcome->completion = Refused("nonsense", Format("the response {}", understood.words));
   }
 
   void ThrowIfHopeless(const RequestForm& form, const RequestAnswer& answer,
@@ -201,10 +201,10 @@ class TableClient : public Client {
     if (outcome.understood.grade != Understanding::kMisfit && !answer.web_page) return;
     if (++tally.mistakes < kMistakesOfAWrongFile || tally.understood > 0) return;
     const std::string& mend = outcome.understood.mend;
-    throw EnvironmentError(state_->file + ": \"" + form.field + "\" does not fit " +
-                           CountOf(tally.mistakes, "response") + " to " + form.title +
-                           "; the last time, " + outcome.completion->text +
-                           (mend.empty() ? "" : "\n  " + mend));
+    throw EnvironmentError(Format("{}: \"{}\" does not fit {} to {}; the last time, {}{}",
+                                  state_->file, form.field, CountOf(tally.mistakes, "response"),
+                                  form.title, outcome.completion->text,
+                                  mend.empty() ? "" : "\n  " + mend));
   }
 
   const std::shared_ptr<TableClients::State> state_;
@@ -322,8 +322,8 @@ asio::awaitable<std::string> TableClients::RepeatOne(std::function<bool(const Js
   if (ended) co_return "";
   std::ranges::rotate(request.nodes, request.nodes.begin() + 1);
   const std::string words =
-      std::format("`{} {}` {} on {}", request.call.f, PlainText(request.call.value),
-                  done.text.empty() ? "got no answer" : done.text, client.node());
+      Format("`{} {}` {} on {}", request.call.f, PlainText(request.call.value),
+             done.text.empty() ? "got no answer" : done.text, client.node());
   state->undecided.push_back(std::move(request));
   co_return words;
 }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "targets/described/requests/request_filler.h"
 
 namespace cleave {
@@ -24,8 +25,8 @@ Json TemplateOfStep(const JsonReader& in, const std::string& function) {
   }
   const bool reads = function == "r";
   if (used != (reads ? std::set<std::string>{"key"} : std::set<std::string>{"key", "value"})) {
-    in.Fail(DumpJson(function) + (reads ? " must have {key}" : " must have {key} and {value}") +
-            ", and no other placeholder");
+    in.Fail(Format("{} {}, and no other placeholder", DumpJson(function),
+                   reads ? "must have {key}" : "must have {key} and {value}"));
   }
   return ParseJson(text);
 }
@@ -87,8 +88,8 @@ std::optional<Json> TransactionSteps::Answered(Json steps, const Json& results) 
 }
 
 std::string TransactionSteps::Wanted() const {
-  return std::string("a list with an entry for each step or for each read, which has ") +
-         (of_lists_ ? "a list" : "a value") + " or null at " + result_.Words();
+  return Format("a list with an entry for each step or for each read, which has {} or null at {}",
+                of_lists_ ? "a list" : "a value", result_.Words());
 }
 
 }  // namespace cleave

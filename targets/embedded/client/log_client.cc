@@ -1,6 +1,7 @@
 // See log_client.h.
 #include "targets/embedded/client/log_client.h"
 
+#include "harness/base/format.h"
 #include "targets/common/client_parts.h"
 
 namespace cleave {
@@ -22,7 +23,7 @@ class EmbeddedLogClient : public Client {
  private:
   /// Returns the elements of a segment, after the append if the operation is a send.
   asio::awaitable<Json> Visit(Invocation operation, int64_t segment) {
-    const std::string list = StoreKey("log", operation.key) + "/" + std::to_string(segment);
+    const std::string list = Format("{}/{}", StoreKey("log", operation.key), segment);
     Json ops = Json::array();
     if (operation.f == "send") ops.push_back({"append", list, operation.value});
     ops.push_back({"r", list, nullptr});

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/record/request/test_options.h"
 
 namespace cleave {
@@ -36,7 +37,7 @@ TargetInfo::WeightedVariants SqlVariants(const std::vector<SqlLevel>& levels,
     if (level.weight > 0) all.emplace_back(option + level.isolation, level.weight);
   }
   if (!snapshot_setting.empty() && !fixed.running && open(snapshot_setting)) {
-    all.emplace_back(option + "repeatable-read --set=" + snapshot_setting + "=ON", 1);
+    all.emplace_back(Format("{}repeatable-read --set={}=ON", option, snapshot_setting), 1);
   }
   return all;
 }

@@ -1,6 +1,7 @@
 // See api_plan.h.
 #include "workloads/own/api/api_plan.h"
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "workloads/own/api/request_replay.h"
 #include "workloads/own/api/requests_again.h"
@@ -148,18 +149,21 @@ std::shared_ptr<const WorkloadFile> RequireRequestsFile(
     const TargetInfo& target, const std::string& word,
     const std::map<std::string, std::string>& settings) {
   if (word != kApiWorkload && !IsWorkloadPath(word)) {
-    throw UsageError("--beside takes api, or a file of requests such as ./" + word + ".py");
+    throw UsageError(Format("--beside takes api, or a file of requests such as ./{}.py", word));
   }
   if (word == kApiWorkload && target.api.empty()) {
-    throw UsageError("target " + target.name + " has no requests for the workload api: " +
-                     (target.file.empty() ? "give a file of your own in its place"
-                                          : target.file.string() + " needs \"api\" for that"));
+    throw UsageError(Format("target {} has no requests for the workload api: {}", target.name,
+                            target.file.empty()
+                                ? "give a file of your own in its place"
+                                : Format("{} needs \"api\" for that", target.file.string())));
   }
   auto file =
       LoadWorkloadFile(word == kApiWorkload ? target.api.string() : word, target.name, settings);
   if (file->HasRequests() && file->has_client) return file;
-  throw UsageError(file->path.string() + " is no file of requests: it needs a class that derives " +
-                   "from cleave_api.Api, and a class Client");
+  throw UsageError(
+      Format("{} is no file of requests: it needs a class that derives from cleave_api.Api, and a "
+             "class Client",
+             file->path.string()));
 }
 
 int ClientsOfRequests(const TargetInfo& target, int nodes) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/json_reader.h"
 #include "harness/base/suggest.h"
@@ -116,7 +117,7 @@ ApiRequests ReadRequestFile(const std::filesystem::path& file) {
   if (!list.is_array() || list.empty()) in.Fail("\"requests\" must be a list that is not empty");
   ApiRequests requests;
   for (const Json& one : list) {
-    const JsonReader part = in.Part("request " + std::to_string(requests.size() + 1), one);
+    const JsonReader part = in.Part(Format("request {}", requests.size() + 1), one);
     part.RequireKeys({"scope", "kind", "text", "at-ms", "client", "step"}, {"text"});
     const auto number = [&part](const char* key) {
       return part.Find(key) == nullptr ? 0 : part.Number(key, *part.Find(key), INT32_MAX, 0);
@@ -159,23 +160,23 @@ CheckResult JudgeRequests(const History& history) {
   result.checker = WorkloadFile::kRequests;
   result.verdict = succeeded > 0 ? Verdict::kValid : Verdict::kVacuous;
   result.data = {{"kinds", kinds}, {"succeeded", succeeded}, {"sent", tallies}};
-  result.reason = std::to_string(succeeded) + " of " + std::to_string(kinds) +
-                  " kinds succeeded at least once, which is " +
-                  std::to_string(100 * succeeded / std::max<uint64_t>(kinds, 1)) + "%";
-  if (kinds > sent.size()) result.reason += "; not sent: " + std::to_string(kinds - sent.size());
+  result.reason = Format("{} of {} kinds succeeded at least once, which is {}%", succeeded, kinds,
+                         100 * succeeded / std::max<uint64_t>(kinds, 1));
+  if (kinds > sent.size()) result.reason += Format("; not sent: {}", kinds - sent.size());
   constexpr size_t kMostNamed = 5;
   if (never.size() > kMostNamed) {
-    never[kMostNamed - 1] = "and " + std::to_string(never.size() - kMostNamed + 1) + " more";
+    never[kMostNamed - 1] = Format("and {} more", never.size() - kMostNamed + 1);
     never.resize(kMostNamed);
   }
-  if (!never.empty()) result.reason += "; never ok: " + Join(never);
+  if (!never.empty()) result.reason += Format("; never ok: {}", Join(never));
   result.reason += "; no model checks the answers";
   if (numbers.size() < listed) {
     result.verdict = Verdict::kVacuous;
     result.data["unsent"] = listed - numbers.size();
-    result.reason = std::to_string(listed - numbers.size()) + " of the file's " +
-                    std::to_string(listed) + " requests were not sent, because the run ended or " +
-                    "the store did not answer; " + result.reason;
+    result.reason = Format(
+        "{} of the file's {} requests were not sent, because the run ended or the store did not "
+        "answer; {}",
+        listed - numbers.size(), listed, result.reason);
   }
   return result;
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "checkers/run/commonest_error.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/run_course.h"
@@ -161,8 +162,8 @@ std::string RefusedAfterFaults(const History& history) {
     }
     if (kinds.empty()) continue;
     const auto at_end = [final](const Operation& op) { return op.call > final; };
-    return "no node accepted the requests " + Shorten(Join(kinds), 200) +
-           ", which had succeeded before" + QuoteCommonestError(history, at_end);
+    return Format("no node accepted the requests {}, which had succeeded before{}",
+                  Shorten(Join(kinds), 200), QuoteCommonestError(history, at_end));
   }
   return "";
 }
@@ -190,10 +191,10 @@ std::string WhyRequestsProveNothing(const History& history) {
   }
   const std::set<std::string> refused = ManyUnserved(later, served);
   if (refused.empty()) return "";
-  return "the store has accepted none of the requests " +
-         Shorten(Join(std::vector(refused.begin(), refused.end())), 200) +
-         " since the first fault, and only " + CountOf(calm, "request") +
-         " had succeeded before it: too few to tell whether it should. Begin the faults later";
+  return Format(
+      "the store has accepted none of the requests {} since the first fault, and only {} had "
+      "succeeded before it: too few to tell whether it should. Begin the faults later",
+      Shorten(Join(std::vector(refused.begin(), refused.end())), 200), CountOf(calm, "request"));
 }
 
 }  // namespace cleave

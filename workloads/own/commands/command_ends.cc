@@ -4,8 +4,8 @@
 #include "workloads/own/commands/command_ends.h"
 
 #include <algorithm>
-#include <format>
 
+#include "harness/base/format.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/recorded_assertion.h"
 
@@ -60,7 +60,7 @@ std::string LastWords(const RecordedCommand& end) {
 }
 
 std::string WhenAndHow(const MarkedCommand& end) {
-  return std::format("at {} it {}{}", Duration(end.at.time), end.Ending(), LastWords(end));
+  return Format("at {} it {}{}", Duration(end.at.time), end.Ending(), LastWords(end));
 }
 
 FaultBehindEnd FindFaultBehind(const History& history, const MarkedEnds& runs,

@@ -1,8 +1,7 @@
 // See command_variables.h.
 #include "workloads/own/commands/command_variables.h"
 
-#include <format>
-
+#include "harness/base/format.h"
 #include "harness/base/write_file.h"
 #include "harness/record/data_folder.h"
 #include "harness/record/logins/store_url.h"
@@ -38,8 +37,8 @@ void AppendToList(std::string* list, char separator, const std::string& entry) {
 void AddOptionsOfMysql(const std::filesystem::path& folder, CommandVariables* all) {
   const auto quoted = [all](const char* name) { return DumpJson((*all)[name]); };
   create_directory(folder);
-  WriteFile(folder / "my.cnf", std::format("[client]\nuser={}\n[mysql]\ndatabase={}\n",
-                                           quoted("STORE_USER"), quoted("STORE_DATABASE")));
+  WriteFile(folder / "my.cnf", Format("[client]\nuser={}\n[mysql]\ndatabase={}\n",
+                                      quoted("STORE_USER"), quoted("STORE_DATABASE")));
   (*all)["MYSQL_HOME"] = (*all)["MARIADB_HOME"] = folder;
 }
 
@@ -66,8 +65,8 @@ CommandVariables VariablesOfCommands(const TargetInfo& target, const TestSetup& 
                     FlagsWithDefaults(target, setup.options.target_flags), &all);
   if (all.contains("STORE_PORT")) {
     const std::vector<std::string>& schemes = target.connect.schemes;
-    all.emplace("STORE_URL", (schemes.empty() ? "http" : schemes.front()) + "://" +
-                                 HostAndPort(all["STORE_HOST"], std::stoi(all["STORE_PORT"])));
+    all.emplace("STORE_URL", Format("{}://{}", schemes.empty() ? "http" : schemes.front(),
+                                    HostAndPort(all["STORE_HOST"], std::stoi(all["STORE_PORT"]))));
   }
   for (const auto& [usual, own] : UsualVariables(target, all["STORE_URL"])) all[usual] = all[own];
   if (!all["STORE_BIN"].empty()) AppendToList(&all["PATH"], ':', all["STORE_BIN"]);

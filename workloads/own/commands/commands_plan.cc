@@ -1,6 +1,7 @@
 // See commands_plan.h.
 #include "workloads/own/commands/commands_plan.h"
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/text.h"
 #include "harness/record/logins/shell_secrets.h"
@@ -17,8 +18,10 @@ void RefuseOptionsOfOperations(const TestOptions& options) {
                            "beside", "consistency", "failovers", "max-rto", "max-rpo", "max-lag"}) {
     const TestOption& option = TestOptionNamed(name);
     if (option.Text(options) == option.Text(usual.options())) continue;
-    throw UsageError("--" + option.name + " does not work with --run, because Cleave neither " +
-                     "makes nor sees the operations of your command");
+    throw UsageError(
+        Format("--{} does not work with --run, because Cleave neither makes nor sees the "
+               "operations of your command",
+               option.name));
   }
 }
 
@@ -53,7 +56,8 @@ void FitOptionsToCommands(const TargetInfo& target, TestOptions* options) {
         R"(--once and --endless need it, and so does a target file without a "client")");
   }
   if (!listed && options->workload != kCommandsWorkload) {
-    throw UsageError("--run is the workload, so leave out --workload " + options->workload);
+    throw UsageError(
+        Format("--run is the workload, so leave out --workload {}", options->workload));
   }
   if (options->once && options->endless) {
     throw UsageError("--once waits for the end of --run, and --endless does not: choose one");
@@ -64,8 +68,9 @@ void FitOptionsToCommands(const TargetInfo& target, TestOptions* options) {
   if (listed && options->folder.empty()) return;
   if (options->folder.empty()) options->folder = ".";
   if (std::error_code none; !is_directory(options->folder, none)) {
-    throw UsageError("there is no folder " + options->folder.string() +
-                     " for the commands: name another one with --folder");
+    throw UsageError(
+        Format("there is no folder {} for the commands: name another one with --folder",
+               options->folder.string()));
   }
   options->folder = canonical(options->folder);
 }
@@ -94,12 +99,13 @@ std::vector<std::string> ActionsOfCommands(const TestOptions& options) {
   for (const auto role :
        {RecordedCommand::kSetup, RecordedCommand::kRun, RecordedCommand::kCheck}) {
     const RecordedCommand command = {.role = role, .line = WithoutSecrets(LineOf(role, options))};
-    if (!command.line.empty()) actions.push_back("execute " + command.Subject());
+    if (!command.line.empty()) actions.push_back(Format("execute {}", command.Subject()));
   }
   if (actions.empty()) return actions;
-  actions.push_back("give these commands the store's address and your login, in " +
-                    options.folder.string() +
-                    ". Cleave CANNOT limit their load or what they write, and cannot remove it");
+  actions.push_back(
+      Format("give these commands the store's address and your login, in {}. Cleave CANNOT limit "
+             "their load or what they write, and cannot remove it",
+             options.folder.string()));
   return actions;
 }
 

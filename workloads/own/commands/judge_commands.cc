@@ -7,8 +7,8 @@
 //
 // No result says whether the store is to blame.
 #include <algorithm>
-#include <format>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/recorded_assertion.h"
@@ -25,17 +25,18 @@ Anomaly AnomalyOfEnd(const char* name, const MarkedCommand& end, const std::stri
           .operations = {},
           .detail = {{"command", end.line},
                      {"time", end.at.time},
-                     {"moment", end.Subject() + " " + end.Ending()}}};
+                     {"moment", Format("{} {}", end.Subject(), end.Ending())}}};
 }
 
 Anomaly FailureOfRun(const MarkedCommand& end, const FaultSpan* fault) {
   std::string when = " before any fault";
   if (fault != nullptr) {
-    when = (fault->last() > end.at.position ? " during the " : " after the ") + fault->fault +
-           " that began at " + Duration(fault->asked.time);
+    when = Format(" {} {} that began at {}",
+                  fault->last() > end.at.position ? "during the" : "after the", fault->fault,
+                  Duration(fault->asked.time));
   }
   Anomaly anomaly =
-      AnomalyOfEnd(kCommandFailed, end, end.Subject() + " " + end.Ending() + when + ".");
+      AnomalyOfEnd(kCommandFailed, end, Format("{} {}{}.", end.Subject(), end.Ending(), when));
   // This is only where the failure was noticed. Its cause may lie much earlier.
   anomaly.detail["event"] = end.at.position;
   return anomaly;
@@ -95,13 +96,13 @@ class CommandsJudge {
       result_.verdict = Verdict::kUnknown;
       result_.reason = Join(doubts_, "; ") + ends_;
     } else {
-      result_.reason = Join(passed_, "; ") + "; no consistency model was checked";
+      result_.reason = Format("{}; no consistency model was checked", Join(passed_, "; "));
       const bool asserts =
           std::ranges::any_of(AssertionsOf(history_), &RecordedAssertion::JudgesRun);
       const std::string passed = check_asks_store_ ? "Your check passed."
                                  : asserts         ? "No assertion of your command failed."
                                                    : "Your command passed every time.";
-      result_.data["headline"] = passed + " No consistency model was checked.";
+      result_.data["headline"] = Format("{} No consistency model was checked.", passed);
     }
     return std::move(result_);
   }
@@ -117,15 +118,15 @@ class CommandsJudge {
     for (const MarkedCommand& end : all) {
       if (!end.Succeeded()) kinds[end.Ending()].push_back(&end);
       if (end.HowItEnded() == RecordedCommand::kUnclear && kinds[end.Ending()].size() == 1)
-        doubts_.push_back(end.Subject() + " " + end.Ending());
+        doubts_.push_back(Format("{} {}", end.Subject(), end.Ending()));
     }
     for (const auto& [ending, ends] : kinds) {
       const MarkedCommand& first = *ends.front();
       result_.data["ends"].push_back(
           {{"command", first.Option()}, {"ending", ending}, {"starts", ends.size()}});
-      const std::string share = std::format("{} of {} of {}", Grouped(ends.size()),
-                                            CountOf(all.size(), "start"), first.Option());
-      ends_ += std::format("; in {}, it {}", share, ending);
+      const std::string share = Format("{} of {} of {}", Grouped(ends.size()),
+                                       CountOf(all.size(), "start"), first.Option());
+      ends_ += Format("; in {}, it {}", share, ending);
       LeaveOut(share, (ends.size() > 1 ? "the first time, " : "") + WhenAndHow(first));
     }
   }
@@ -134,7 +135,7 @@ class CommandsJudge {
     if (behind.fault == nullptr) return "Your command fails on a healthy store.";
     if (end.Inexcusable()) return "No fault explains an abort or a memory error.";
     if (behind.explains == FaultBehindEnd::kNo)
-      return "No fault explains that, because " + behind.why_not + ".";
+      return Format("No fault explains that, because {}.", behind.why_not);
     if (!checks_.empty()) return "--check never asked the store, so it excuses no failure.";
     if (std::ranges::none_of(runs_, &RecordedCommand::Succeeded)) {
       return "No start of your command has passed, so also try it with --nemesis none. A store may "
@@ -164,35 +165,37 @@ class CommandsJudge {
       if (behind.explains == FaultBehindEnd::kYes) {
         ++explained;
       } else if (++unexplained == 1) {
-        doubts_.push_back(std::format("Cleave cannot tell whether a fault made {} fail: {}, but {}",
-                                      end.Subject(), behind.why_not, WhenAndHow(end)));
+        doubts_.push_back(Format("Cleave cannot tell whether a fault made {} fail: {}, but {}",
+                                 end.Subject(), behind.why_not, WhenAndHow(end)));
       }
     }
-    passed_.push_back("--run was started " + CountOf(runs_.size(), "time") +
-                      (explained == 0
-                           ? " and never failed"
-                           : ", and faults explain its " + CountOf(explained, "failure") +
-                                 ", so only the check counts"));
+    passed_.push_back(Format("--run was started {}{}", CountOf(runs_.size(), "time"),
+                             explained == 0
+                                 ? " and never failed"
+                                 : Format(", and faults explain its {}, so only the check counts",
+                                          CountOf(explained, "failure"))));
   }
 
   void JudgeLastStart() {
     const MarkedCommand& last = runs_.back();
     if (last.HowItEnded() > RecordedCommand::kStopped && last.assertion.empty()) {
-      doubts_.push_back(std::format("{} did not succeed again after the faults, and {}{}",
-                                    last.Subject(), last.Ending(), LastWords(last)));
+      doubts_.push_back(Format("{} did not succeed again after the faults, and {}{}",
+                               last.Subject(), last.Ending(), LastWords(last)));
     }
     if (!last.stopped) return;
     const std::string unreached = UnreachedAlways(history_);
     if (last.stop == RecordedCommand::kCutShort) {
       const bool violated = !history_.course().Marks({kViolationMark}).empty();
-      doubts_.push_back(last.Subject() + " was stopped " +
-                        (violated ? "after a violation" : "with the run"));
+      doubts_.push_back(Format("{} was stopped {}", last.Subject(),
+                               violated ? "after a violation" : "with the run"));
     } else if (!check_asks_store_ && !AssertionsJudgeLoad(history_, last)) {
-      doubts_.push_back(last.Subject() + " had not ended when the run did, so its result is not " +
-                        "known: give it more --time-limit or --recovery-time, or judge a load " +
-                        "that never ends with assertions or with a --check that asks the store");
+      doubts_.push_back(
+          Format("{} had not ended when the run did, so its result is not known: give it more "
+                 "--time-limit or --recovery-time, or judge a load that never ends with assertions "
+                 "or with a --check that asks the store",
+                 last.Subject()));
     } else if (last.stop == RecordedCommand::kOverdue && !unreached.empty()) {
-      doubts_.push_back(std::format(
+      doubts_.push_back(Format(
           "Cleave stopped {} before it had reached {}: give it more --recovery-time, or --endless",
           last.Subject(), unreached));
     }
@@ -208,7 +211,7 @@ class CommandsJudge {
     const MarkedCommand& last = tries.back();
     if (last.Succeeded()) {
       if (const auto failed = std::ranges::find_if(tries, refutes); failed != tries.end()) {
-        doubts_.push_back(std::format(
+        doubts_.push_back(Format(
             "{} passed after {} only when it ran again: {}; a check asks for another try with the "
             "exit code 75",
             last.Subject(), cause, WhenAndHow(*failed)));
@@ -218,15 +221,15 @@ class CommandsJudge {
     const MarkedCommand& settled =
         last.stopped && tries.size() > 1 ? tries[tries.size() - 2] : last;
     if (!settled.assertion.empty() || last.stop == RecordedCommand::kCutShort) {
-      doubts_.push_back(last.Subject() + " " + last.Ending());
+      doubts_.push_back(Format("{} {}", last.Subject(), last.Ending()));
     } else if (refutes(settled)) {
       JudgeRefutation(settled, cause);
     } else if (last.HowItEnded() != RecordedCommand::kUnclear) {
       const bool unanswered = settled.HowItEnded() == RecordedCommand::kError;
-      doubts_.push_back(std::format("{} did not decide within --recovery-time after {}, and {}{}{}",
-                                    last.Subject(), cause, settled.Ending(),
-                                    unanswered ? " without an answer of the store" : "",
-                                    LastWords(settled)));
+      doubts_.push_back(Format("{} did not decide within --recovery-time after {}, and {}{}{}",
+                               last.Subject(), cause, settled.Ending(),
+                               unanswered ? " without an answer of the store" : "",
+                               LastWords(settled)));
     }
     return false;
   }
@@ -235,7 +238,7 @@ class CommandsJudge {
     const bool restarted = check.moment == RecordedCommand::kAfterRestart;
     const bool stopped = !restarted && !runs_.empty() && runs_.back().stopped;
     if (stopped && runs_.back().stop != RecordedCommand::kPlanned) {
-      doubts_.push_back(std::format(
+      doubts_.push_back(Format(
           "{} {}{}; but Cleave had stopped --run, which may have left its work half done: give it "
           "more --recovery-time, or --endless if it may be stopped at any moment",
           check.Subject(), check.Ending(), LastWords(check)));
@@ -244,13 +247,13 @@ class CommandsJudge {
     result_.anomalies.insert(
         result_.anomalies.begin(),
         AnomalyOfEnd(kCheckFailed, check,
-                     check.Subject() + " failed after " + cause + ", and had passed before."));
+                     Format("{} failed after {}, and had passed before.", check.Subject(), cause)));
     std::string consequence = restarted ? "Your command did not run in between."
                                         : "The cause may be in the store or in your command.";
     if (stopped) consequence += " Cleave had stopped --run with a signal, as --endless allows.";
     if (check.code != 1 && !check.Inexcusable()) {
       consequence +=
-          std::format(" The check {} each time, and only 75 asks for another try.", check.Ending());
+          Format(" The check {} each time, and only 75 asks for another try.", check.Ending());
     }
     result_.data["consequence"] = consequence;
   }
@@ -267,8 +270,8 @@ class CommandsJudge {
     const bool restarted = tried(RecordedCommand::kAfterRestart);
     if (JudgeTries(RecordedCommand::kAfterFaults, middle) && restarted)
       JudgeTries(RecordedCommand::kAfterRestart, "the audit's restart");
-    passed_.insert(passed_.begin(), "--check passed before and after " + middle +
-                                        (restarted ? ", and after a restart" : ""));
+    passed_.insert(passed_.begin(), Format("--check passed before and after {}{}", middle,
+                                           restarted ? ", and after a restart" : ""));
     if (!check_asks_store_) LeaveOut("the store's data", "--check never asked the store");
     if (!restarted) LeaveOut("--check after a restart", "the audit made none");
   }

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "checkers/run/run_checkers.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/recorded_assertion.h"
@@ -31,7 +32,8 @@ std::vector<std::string> WhatExchangesLack(const History& history) {
   const MarkedEnds runs = EndsOfRole(history, RecordedCommand::kRun);
   const std::string command = runs.empty() ? "--run" : runs.back().Subject();
   std::string last;
-  if (!runs.empty()) last = "; the last start " + runs.back().Ending() + LastWords(runs.back());
+  if (!runs.empty())
+    last = Format("; the last start {}{}", runs.back().Ending(), LastWords(runs.back()));
   std::optional<Position> first_answer;
   Position last_answer = 0;
   for (const Operation& op : history.operations()) {
@@ -40,9 +42,11 @@ std::vector<std::string> WhatExchangesLack(const History& history) {
     last_answer = std::max(last_answer, op.ret);
   }
   if (!first_answer) {
-    return {command + " never got an answer from the store that Cleave could see: it must " +
-            "connect to $STORE_URL over TCP, and neither from a container nor, on a store that " +
-            "Cleave has not started, through io_uring" + last};
+    return {
+        Format("{} never got an answer from the store that Cleave could see: it must connect to "
+               "$STORE_URL over TCP, and neither from a container nor, on a store that Cleave has "
+               "not started, through io_uring{}",
+               command, last)};
   }
   std::vector<std::string> lacks;
   const RunCourse& course = history.course();
@@ -52,15 +56,16 @@ std::vector<std::string> WhatExchangesLack(const History& history) {
   }
   if (!course.faults.empty() && !course.phases.faults_from_start &&
       course.faults.back().asked.position < *first_answer) {
-    lacks.push_back(command + " got its first answer only after the faults");
+    lacks.push_back(Format("{} got its first answer only after the faults", command));
   }
   // Only with --once is a start that has passed so early the only one. The faults end with it.
   const bool once = runs.size() == 1 && runs[0].Succeeded() && runs[0].at.position < healed &&
                     runs[0].at.position < course.phases.heal.position;
   if (last_answer < healed && !once && history.course().Marks({kViolationMark}).empty())
-    lacks.push_back(command + " got no answer after the last fault" + last);
+    lacks.push_back(Format("{} got no answer after the last fault{}", command, last));
   if (EndsOfRole(history, RecordedCommand::kCheck).empty() && OnlyDeclaresAssertions(history))
-    lacks.push_back(command + " has an Always, but none of its assertions has held or failed");
+    lacks.push_back(
+        Format("{} has an Always, but none of its assertions has held or failed", command));
   return lacks;
 }
 
@@ -91,7 +96,7 @@ CheckResult JudgeVacuousCommands(const History& history, const CheckOptions& opt
   // If the store never answered, no fault has begun, and the verdict need not list each one.
   return JudgeFaultsAlone(history, answers > 0 ? options : CheckOptions(),
                           WhatExchangesLack(history),
-                          "the store answered --run about " + CountOf(answers, "time"));
+                          Format("the store answered --run about {}", CountOf(answers, "time")));
 }
 
 }  // namespace cleave

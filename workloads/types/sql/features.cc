@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 
 namespace cleave::predicates {
@@ -78,7 +79,8 @@ FeatureChoice ChooseFeatures(std::string_view words) {
     const Features chosen = choice.always & rivals;
     if (chosen != 0) never |= rivals;
     if (std::popcount(chosen) < 2) continue;
-    throw UsageError("--features: a table can have only one of " + FeatureNames(chosen, ", "));
+    throw UsageError(
+        Format("--features: a table can have only one of {}", FeatureNames(chosen, ", ")));
   }
   choice.sometimes &= ~never;
   return choice;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 
 namespace cleave::predicates {
@@ -19,17 +20,17 @@ constexpr const char* kCrowdOfPostgres =
     "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; PERFORM 1; END LOOP; END $$";
 
 std::string InRange(const std::string& what, int low, int high) {
-  if (low == high) return what + " = " + to_string(low);
-  return what + " BETWEEN " + to_string(low) + " AND " + to_string(high);
+  if (low == high) return Format("{} = {}", what, to_string(low));
+  return Format("{} BETWEEN {} AND {}", what, to_string(low), to_string(high));
 }
 
 std::string WithParity(const Predicate& where) {
-  return where.parity < 0 ? "" : " AND val % 2 = " + to_string(where.parity);
+  return where.parity < 0 ? "" : Format(" AND val % 2 = {}", to_string(where.parity));
 }
 
 std::string RowValues(const Tuple& row, int tag) {
-  return "(" + to_string(row[kId]) + ", " + to_string(row[kGroup]) + ", " + to_string(row[kValue]) +
-         ", '" + to_string(tag) + "')";
+  return Format("({}, {}, {}, '{}')", to_string(row[kId]), to_string(row[kGroup]),
+                to_string(row[kValue]), to_string(tag));
 }
 
 }  // namespace
@@ -49,7 +50,7 @@ std::string SqlText::Columns() const {
             : Has(kPadding)     ? ", KEY by_grp (grp, pad)"
                                 : ", KEY by_grp (grp)";
   }
-  if (Has(kForeignKey)) text += ", FOREIGN KEY (grp) REFERENCES " + name + "_groups (code)";
+  if (Has(kForeignKey)) text += Format(", FOREIGN KEY (grp) REFERENCES {}_groups (code)", name);
   return text;
 }
 
@@ -72,53 +73,57 @@ std::vector<std::string> SqlText::Create(const SqlTable& table) const {
   for (int cell = 0; cell < std::max(table.cells, table.cell + 1); ++cell) {
     if (cell >= table.cells && cell != table.cell) continue;
     for (int code = cell * kCellWidth; code < cell * kCellWidth + kGroupsOfCell; ++code) {
-      groups.push_back("(" + to_string(code) + ", " + to_string(-code) + ")");
+      groups.push_back(Format("({}, {})", to_string(code), to_string(-code)));
     }
     int tag = 0;
     for (const Tuple& row : table.FirstRows(cell)) rows.push_back(RowValues(row, tag++));
   }
   const std::string engine = Postgres() ? "" : " ENGINE = InnoDB CHARSET latin1";
   if (Has(kJoins | kForeignKey)) {
-    sql.push_back("CREATE TABLE " + name + "_groups (code int PRIMARY KEY, name int UNIQUE)" +
-                  engine);
-    sql.push_back("INSERT INTO " + name + "_groups VALUES " + Join(groups));
+    sql.push_back(
+        Format("CREATE TABLE {}_groups (code int PRIMARY KEY, name int UNIQUE){}", name, engine));
+    sql.push_back(Format("INSERT INTO {}_groups VALUES {}", name, Join(groups)));
   }
-  sql.push_back("CREATE TABLE " + name + " (" + Columns() + ")" + engine);
+  sql.push_back(Format("CREATE TABLE {} ({}){}", name, Columns(), engine));
   if (Has(kPartitions)) {
     sql.back() += Postgres() ? " PARTITION BY HASH (id)" : " PARTITION BY HASH (id) PARTITIONS 2";
     for (int part = 0; Postgres() && part < 2; ++part) {
-      sql.push_back("CREATE TABLE " + name + "_" + to_string(part) + " PARTITION OF " + name +
-                    " FOR VALUES WITH (MODULUS 2, REMAINDER " + to_string(part) + ")");
+      sql.push_back(
+          Format("CREATE TABLE {}_{} PARTITION OF {} FOR VALUES WITH (MODULUS 2, REMAINDER {})",
+                 name, to_string(part), name, to_string(part)));
     }
   }
   if (Postgres() && Has(kPadding)) {
-    sql.push_back("ALTER TABLE " + name + " ALTER pad SET STORAGE PLAIN");  // not compressed
+    sql.push_back(Format("ALTER TABLE {} ALTER pad SET STORAGE PLAIN", name));  // not compressed
   }
   if (Postgres() && Has(kIndexes))
-    sql.push_back("CREATE INDEX ON " + name + " " + IndexOfPostgres());
+    sql.push_back(Format("CREATE INDEX ON {} {}", name, IndexOfPostgres()));
   if (dialect == Dialect::kMysql && Has(kDeletes)) {  // MySQL has no DELETE … RETURNING.
-    sql.push_back("CREATE TABLE " + name +
-                  "_gone (n serial PRIMARY KEY, id int, grp int, val int, log text)" + engine);
-    sql.push_back("CREATE TRIGGER " + name + "_save AFTER DELETE ON " + name +
-                  " FOR EACH ROW INSERT INTO " + name +
-                  "_gone VALUES (NULL, OLD.id, OLD.grp, OLD.val, CONCAT(OLD.log, ',', @tag))");
+    sql.push_back(
+        Format("CREATE TABLE {}_gone (n serial PRIMARY KEY, id int, grp int, val int, log text){}",
+               name, engine));
+    sql.push_back(
+        Format("CREATE TRIGGER {}_save AFTER DELETE ON {} FOR EACH ROW INSERT INTO {}_gone VALUES "
+               "(NULL, OLD.id, OLD.grp, OLD.val, CONCAT(OLD.log, ',', @tag))",
+               name, name, name));
   }
   if (!rows.empty())
-    sql.push_back("INSERT INTO " + name + " (id, grp, val, log) VALUES " + Join(rows));
-  if (Postgres()) sql.push_back("VACUUM ANALYZE " + name);  // permits index-only scans
+    sql.push_back(Format("INSERT INTO {} (id, grp, val, log) VALUES {}", name, Join(rows)));
+  if (Postgres()) sql.push_back(Format("VACUUM ANALYZE {}", name));  // permits index-only scans
   return sql;
 }
 
 std::string SqlText::Drop() const {
-  return "DROP TABLE IF EXISTS " + name + ", " + name + "_gone, " + name + "_groups";
+  return Format("DROP TABLE IF EXISTS {}, {}_gone, {}_groups", name, name, name);
 }
 
 std::vector<std::string> SqlText::Begin(const std::string& isolation) const {
-  std::string level = " ISOLATION LEVEL " + isolation;
+  std::string level = Format(" ISOLATION LEVEL {}", isolation);
   std::ranges::transform(level, level.begin(), [](char c) { return c >= 'a' ? c - 'a' + 'A' : c; });
   if (!Postgres() && isolation.empty()) return {"START TRANSACTION"};
-  if (!Postgres()) return {"SET TRANSACTION" + level, "START TRANSACTION"};
-  std::vector<std::string> sql = {isolation.empty() ? "BEGIN" : "START TRANSACTION" + level};
+  if (!Postgres()) return {Format("SET TRANSACTION{}", level), "START TRANSACTION"};
+  std::vector<std::string> sql = {isolation.empty() ? "BEGIN"
+                                                    : Format("START TRANSACTION{}", level)};
   if (!Has(kPlans)) return sql;
   // A plan that needs a disabled step seems so costly that the server would compile it.
   std::string off = "jit,enable_seqscan";
@@ -138,21 +143,24 @@ std::string SqlText::Where(const Predicate& where) const {
     for (int group = where.low + 1; group <= where.high; ++group) text += ", " + to_string(group);
     text += "]";
   } else if (index == kGistIndex || index == kSpgistIndex) {
-    text = "int4range(grp, grp, '[]') && int4range(" + to_string(where.low) + ", " +
-           to_string(where.high) + ", '[]')";
+    text = Format("int4range(grp, grp, '[]') && int4range({}, {}, '[]')", to_string(where.low),
+                  to_string(where.high));
   }
-  return " WHERE " + text + (Has(kTidScan) ? " AND ctid >= '(0,0)'" : "") + WithParity(where);
+  return Format(" WHERE {}{}{}", text, Has(kTidScan) ? " AND ctid >= '(0,0)'" : "",
+                WithParity(where));
 }
 
 /// PostgreSQL documents that an ALTER TABLE which rewrites the table empties it for older
 /// snapshots, so it gets none.
 std::string SqlText::Alter(int change, int tag) const {
-  const std::string extra = "extra" + to_string(change) + "_" + to_string(tag);
+  const std::string extra = Format("extra{}_{}", to_string(change), to_string(tag));
   switch (change % 4) {
-    case 0: return "ALTER TABLE " + name + " ADD COLUMN " + extra + " int";
-    case 1: return "CREATE INDEX " + (Postgres() ? "" : extra + " ") + "ON " + name + " (val)";
-    case 2: return Postgres() ? "VACUUM FULL " + name : "ALTER TABLE " + name + " FORCE";
-    default: return Postgres() ? "VACUUM ANALYZE " + name : "ANALYZE TABLE " + name;
+    case 0: return Format("ALTER TABLE {} ADD COLUMN {} int", name, extra);
+    case 1: return Format("CREATE INDEX {}ON {} (val)", Postgres() ? "" : extra + " ", name);
+    case 2:
+      return Postgres() ? Format("VACUUM FULL {}", name) : Format("ALTER TABLE {} FORCE", name);
+    default:
+      return Postgres() ? Format("VACUUM ANALYZE {}", name) : Format("ANALYZE TABLE {}", name);
   }
 }
 
@@ -162,44 +170,46 @@ std::vector<std::string> SqlText::Of(const Statement& statement, int tag) const 
   const std::string from = name + (hint ? " FORCE INDEX (by_grp)" : "");
   const std::string select = "SELECT id, grp, val, log FROM ";
   const std::string values = "(id, grp, val, log) VALUES " + RowValues(statement.row, tag);
-  const std::string insert = "INSERT INTO " + name + " " + values;
+  const std::string insert = Format("INSERT INTO {} {}", name, values);
   const auto set = [&](const char* log) {
-    return kColumnNames[statement.sets] + (" = " + to_string(statement.to)) + ", log = CONCAT(" +
-           log + ", '," + to_string(tag) + "')";
+    return Format("{}{}, log = CONCAT({}, ',{}')", kColumnNames[statement.sets],
+                  " = " + to_string(statement.to), log, to_string(tag));
   };
   switch (statement.verb) {
     case Verb::kSelect: return {select + from + Where(where)};
     case Verb::kJoin:
-      return {select + name + " JOIN " + name + "_groups ON code = grp" +
-              (where.attribute == kGroup
-                   ? " WHERE " + InRange("name", -where.high, -where.low) + WithParity(where)
-                   : " WHERE " + InRange("id", where.low, where.high) + WithParity(where))};
-    case Verb::kLock: return {select + from + Where(where) + " FOR UPDATE"};
-    case Verb::kUpdate: return {"UPDATE " + from + " SET " + set("log") + Where(where)};
+      return {Format(
+          "{}{} JOIN {}_groups ON code = grp{}", select, name, name,
+          where.attribute == kGroup
+              ? Format(" WHERE {}{}", InRange("name", -where.high, -where.low), WithParity(where))
+              : Format(" WHERE {}{}", InRange("id", where.low, where.high), WithParity(where)))};
+    case Verb::kLock: return {Format("{}{}{} FOR UPDATE", select, from, Where(where))};
+    case Verb::kUpdate: return {Format("UPDATE {} SET {}{}", from, set("log"), Where(where))};
     case Verb::kAssign:  // InnoDB assigns from left to right.
-      return {"UPDATE " + from + " SET log = CASE val WHEN " + to_string(statement.to) +
-              " THEN log ELSE CONCAT(log, '," + to_string(tag) +
-              "') END, val = " + to_string(statement.to) + Where(where)};
+      return {Format(
+          "UPDATE {} SET log = CASE val WHEN {} THEN log ELSE CONCAT(log, ',{}') END, val = {}{}",
+          from, to_string(statement.to), to_string(tag), to_string(statement.to), Where(where))};
     case Verb::kDelete: {
-      const std::string sql = "DELETE FROM " + name + Where(where);
+      const std::string sql = Format("DELETE FROM {}{}", name, Where(where));
       if (dialect == Dialect::kMysql) return {"SET @tag = " + to_string(tag), sql};
-      return {sql + " RETURNING id, grp, val, log"};
+      return {Format("{} RETURNING id, grp, val, log", sql)};
     }
     case Verb::kCatch:
       if (Postgres()) return {"SAVEPOINT caught", insert};
       return {insert};  // InnoDB rolls only the statement back.
     case Verb::kInsert: return {insert};
     case Verb::kIgnore:
-      if (Postgres()) return {insert + " ON CONFLICT DO NOTHING"};
-      return {"INSERT IGNORE INTO " + name + " " + values};
+      if (Postgres()) return {Format("{} ON CONFLICT DO NOTHING", insert)};
+      return {Format("INSERT IGNORE INTO {} {}", name, values)};
     case Verb::kUpsert:
-      if (!Postgres()) return {insert + " ON DUPLICATE KEY UPDATE " + set("log")};
-      return {"INSERT INTO " + name + " AS r " + values + " ON CONFLICT (id) DO UPDATE SET " +
-              set("r.log")};
+      if (!Postgres()) return {Format("{} ON DUPLICATE KEY UPDATE {}", insert, set("log"))};
+      return {Format("INSERT INTO {} AS r {} ON CONFLICT (id) DO UPDATE SET {}", name, values,
+                     set("r.log"))};
     case Verb::kMerge:
-      return {"MERGE INTO " + name + " USING (VALUES (" + to_string(where.low) +
-              ")) v (k) ON id = k WHEN MATCHED THEN UPDATE SET " + set("log") +
-              " WHEN NOT MATCHED THEN INSERT " + values};
+      return {
+          Format("MERGE INTO {} USING (VALUES ({})) v (k) ON id = k WHEN MATCHED THEN UPDATE SET "
+                 "{} WHEN NOT MATCHED THEN INSERT {}",
+                 name, to_string(where.low), set("log"), values)};
     case Verb::kSavepoint: return {"SAVEPOINT s"};
     case Verb::kUndo: return {"ROLLBACK TO SAVEPOINT s"};
     case Verb::kAlter: return {Alter(statement.to, tag)};
@@ -210,7 +220,7 @@ std::vector<std::string> SqlText::Of(const Statement& statement, int tag) const 
 }
 
 std::string SqlText::Dump(const std::string& suffix) const {
-  return "SELECT id, grp, val, log FROM " + name + suffix;
+  return Format("SELECT id, grp, val, log FROM {}{}", name, suffix);
 }
 
 }  // namespace cleave::predicates

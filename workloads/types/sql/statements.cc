@@ -5,6 +5,8 @@
 #include <stdexcept>
 #include <utility>
 
+#include "harness/base/format.h"
+
 namespace cleave::predicates {
 namespace {
 
@@ -22,8 +24,8 @@ class SqlValueReader {
   explicit SqlValueReader(const ValueTable& values) : values_(values) {}
 
   [[noreturn]] void Refuse(const std::string& expected, ValueId value) const {
-    throw std::invalid_argument("expected " + expected + ", and found " +
-                                (value == kNoValue ? "none" : values_.ToShortText(value)));
+    throw std::invalid_argument(Format("expected {}, and found {}", expected,
+                                       value == kNoValue ? "none" : values_.ToShortText(value)));
   }
   ValueId Field(ValueId map, std::string_view name) const {
     if (map == kNoValue || values_.kind(map) != ValueKind::kMap) Refuse("an object", map);
@@ -37,8 +39,7 @@ class SqlValueReader {
 
   int Number(ValueId value, const char* what, int low = 0, int high = INT32_MAX) const {
     if (!values_.IsInt(value) || values_.AsInt(value) < low || values_.AsInt(value) > high) {
-      Refuse(what + (" from " + std::to_string(low)) +
-                 (high == INT32_MAX ? "" : " to " + std::to_string(high)),
+      Refuse(what + (Format(" from {}", low)) + (high == INT32_MAX ? "" : Format(" to {}", high)),
              value);
     }
     return static_cast<int>(values_.AsInt(value));
@@ -89,7 +90,7 @@ class SqlValueReader {
     const size_t size = made.Updates()                                           ? 3
                         : made.verb <= Verb::kMerge || made.verb == Verb::kAlter ? 2
                                                                                  : 1;
-    if (parts.size() != size) Refuse("a statement of " + std::to_string(size) + " parts", value);
+    if (parts.size() != size) Refuse(Format("a statement of {} parts", size), value);
     if (made.verb == Verb::kAlter) made.to = Number(parts[1], "a change");
     if (made.Inserts()) {
       made.row = NewRow(parts[1], cell);

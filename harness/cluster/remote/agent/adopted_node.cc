@@ -6,7 +6,9 @@
 #include <thread>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/safety_answer.h"
+#include "harness/base/status.h"
 #include "harness/cluster/processes/namespace_processes.h"
 #include "harness/cluster/processes/processor_limit.h"
 #include "harness/cluster/remote/agent/fleeting_data.h"
@@ -50,7 +52,7 @@ class AdoptedNode : public Node {
 
   asio::awaitable<void> Start(const Program&) override {
     if (!Running()) {
-      if (!store_.WhyNoStart().empty()) throw std::runtime_error(store_.WhyNoStart());
+      if (const Status can = store_.CheckCanStart(); !can) throw std::runtime_error(can.error());
       if (Clock::now() > start_deadline_) {  // Otherwise an earlier start command is at work.
         RecordEnd({});
         store_.Launch();
@@ -58,8 +60,8 @@ class AdoptedNode : public Node {
       }
       for (const auto end = start_deadline_; !Running();) {
         if (Clock::now() > end) {
-          throw std::runtime_error("its start command started no store within " +
-                                   std::to_string(kStartTime.count()) + " s");
+          throw std::runtime_error(
+              Format("its start command started no store within {} s", kStartTime.count()));
         }
         co_await Nap();
       }
@@ -160,43 +162,49 @@ class AdoptedNode : public Node {
   std::optional<LogFollower> follower_;
 };
 
-std::string WhyNoSignals(const Json& running) {
-  if (!NamesProcesses(running)) return "\"running\" names no \"pid_file\" and no \"unit\"";
+Status CheckSignalsReach(const Json& running) {
+  if (!NamesProcesses(running))
+    return std::unexpected("\"running\" names no \"pid_file\" and no \"unit\"");
   const std::vector<pid_t> pids = AdoptedStore(running).Pids();
   const std::string named = running.value("pid_file", running.value("unit", ""));
   if (pids.empty()) {
     throw std::runtime_error(
-        "the store does not run: " + named +
-        (running.contains("unit") ? " has no process" : " is missing, unreadable or stale"));
+        Format("the store does not run: {} {}", named,
+               running.contains("unit") ? "has no process" : "is missing, unreadable or stale"));
   }
   for (const pid_t pid : pids) {
-    if (pid == 1) return "the store is pid 1, which only a container's engine can stop or kill";
-    if (pid == getpid()) return "the agent itself runs under " + named;
-    if (kill(pid, 0) != 0 && errno == EPERM) return "the store is another user's: allow sudo";
+    if (pid == 1)
+      return std::unexpected(
+          "the store is pid 1, which only a container's engine can stop or kill");
+    if (pid == getpid()) return std::unexpected(Format("the agent itself runs under {}", named));
+    if (kill(pid, 0) != 0 && errno == EPERM)
+      return std::unexpected("the store is another user's: allow sudo");
   }
-  return "";
+  return {};
 }
 
 /// The agent before this one may have left the store to be started again a moment ago.
-std::string WhyStranger(const Json& running) {
+Status AwaitTheStore(const Json& running) {
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(2);
   for (AdoptedStore store(running);; std::this_thread::sleep_for(std::chrono::milliseconds(200))) {
     const std::vector<pid_t> pids = store.Pids();
-    std::string why = pids.empty() ? "the store has ended" : WhyNotTheStore(running, pids);
-    if (why.empty() || std::chrono::steady_clock::now() >= end) return why;
+    Status found = std::unexpected("the store has ended");
+    if (!pids.empty()) found = CheckIsTheStore(running, pids);
+    if (found || std::chrono::steady_clock::now() >= end) return found;
   }
 }
 
 /// A package manager replaces the program of a running server, as a StatefulSet does a template.
-std::string WhyRestartWouldUpgrade(pid_t pid) {
+Status CheckProgramIsCurrent(pid_t pid) {
   constexpr std::string_view kGone = " (deleted)";
   std::error_code error;
   const std::string program = std::filesystem::read_symlink(
-      "/proc/" + std::to_string(pid) + "/exe", error);  // WhyNotTheStore needs the same right.
-  if (!program.ends_with(kGone)) return "";
-  return "its program " + program.substr(0, program.size() - kGone.size()) +
-         " was replaced or removed after it started, so a restart may upgrade the store or fail. "
-         "Finish that upgrade first, as the store's manual describes";
+      Format("/proc/{}/exe", pid), error);  // CheckIsTheStore needs the same right.
+  if (!program.ends_with(kGone)) return {};
+  return std::unexpected(
+      Format("its program {} was replaced or removed after it started, so a restart may upgrade "
+             "the store or fail. Finish that upgrade first, as the store's manual describes",
+             program.substr(0, program.size() - kGone.size())));
 }
 
 constexpr std::string_view kWatchdogDevice = "/dev/watchdog";
@@ -205,7 +213,7 @@ constexpr std::string_view kWatchdogDevice = "/dev/watchdog";
 SafetyAnswer HoldsWatchdog(pid_t pid) {
   namespace fs = std::filesystem;
   std::error_code error, gone;
-  fs::directory_iterator each("/proc/" + std::to_string(pid) + "/fd", error);
+  fs::directory_iterator each(Format("/proc/{}/fd", pid), error);
   for (; !error && each != fs::directory_iterator(); each.increment(error)) {
     const std::string file = fs::read_symlink(each->path(), gone);
     if (file.starts_with(kWatchdogDevice)) return SafetyAnswer::Yes(file);
@@ -221,26 +229,27 @@ void SurveyWatchdog(const std::vector<pid_t>& store, Json* survey) {
     const SafetyAnswer holds = HoldsWatchdog(pid);
     if (holds.kind() == SafetyAnswer::Kind::kNo) continue;
     std::string name;
-    std::ifstream("/proc/" + std::to_string(pid) + "/comm") >> name;
+    std::ifstream(Format("/proc/{}/comm", pid)) >> name;
     if (pid == 1 && name == "systemd") continue;
 
     const bool own = std::ranges::contains(store, pid);
     const std::string who =
-        (own ? "the store's process " : "the process ") + std::to_string(pid) + " (" + name + ")";
+        Format("{} {} ({})", own ? "the store's process" : "the process", pid, name);
     if (holds.kind() == SafetyAnswer::Kind::kYes) {
-      (*survey)["watchdog"] = who + " has " + holds.why() +
-                              " open, so the machine may reboot if the store freezes or dies. "
-                              "Turn off that watchdog for the test (in Patroni: watchdog.mode off)";
+      (*survey)["watchdog"] = Format(
+          "{} has {} open, so the machine may reboot if the store freezes or dies. Turn off that "
+          "watchdog for the test (in Patroni: watchdog.mode off)",
+          who, holds.why());
       return;
     }
     if (own) {
       (*survey)["watchdog"] =
-          "Cleave cannot see whether " + who + " has armed the watchdog: " + holds.why();
+          Format("Cleave cannot see whether {} has armed the watchdog: {}", who, holds.why());
     } else {
-      (*survey)["watchdog_doubt"] =
+      (*survey)["watchdog_doubt"] = Format(
           "Cleave cannot see whether a manager of the store has armed the watchdog, which would "
-          "reboot the machine during a pause: " +
-          holds.why();
+          "reboot the machine during a pause: {}",
+          holds.why());
     }
   }
 }
@@ -252,16 +261,17 @@ Json SurveyStore(const Json& running, bool contained, const std::filesystem::pat
   const bool whole = running.contains("pid_1");
   Json survey = {{"ends_container", whole}};
   if (pids.empty()) return survey;
-  if (whole) survey["stranger"] = WhyNotTheStore(running, pids);
+  if (whole) survey["stranger"] = CheckIsTheStore(running, pids).error_or("");
   if (whole) survey["sockets_hidden"] = SocketsOfContainerAreHidden();
   SurveyWatchdog(pids, &survey);
   const bool ends = whole || (contained && ContainerEndsWith(pids[0]));
   survey["ends_container"] = ends;
   survey["fleeting"] = FleetingMounts(pids, ends, folder);
   if (const SafetyAnswer dies = store.DiesWithLogin(); dies.kind() != SafetyAnswer::Kind::kNo) {
-    survey["warning"] = dies.why() +
-                        ", so a store that Cleave starts again may end when Cleave logs out: allow "
-                        "sudo, or name its \"unit\"";
+    survey["warning"] = Format(
+        "{}, so a store that Cleave starts again may end when Cleave logs out: allow sudo, or name "
+        "its \"unit\"",
+        dies.why());
   }
   return survey;
 }
@@ -271,22 +281,22 @@ Json SurveyStore(const Json& running, bool contained, const std::filesystem::pat
 void ServeAdoptedNode(Agent& agent) {
   const Json& session = agent.session();
   Json running = session.at("running");
-  const std::string no_signals = WhyNoSignals(running);
-  const std::string stranger = no_signals.empty() ? WhyStranger(running) : "";
+  const Status signals = CheckSignalsReach(running);
+  const std::string stranger = signals ? AwaitTheStore(running).error_or("") : "";
   AdoptedStore store(running);
-  if (!no_signals.empty()) {
+  if (!signals) {
     // A ContainerNode makes the other process faults.
-    agent.Lacks(running.contains("pid_1") ? "fault cpu" : "process", no_signals);
-  } else if (!store.WhyNoStart().empty()) {
-    agent.Lacks("restart", store.WhyNoStart());
+    agent.Lacks(running.contains("pid_1") ? "fault cpu" : "process", signals.error());
+  } else if (const Status starts = store.CheckCanStart(); !starts) {
+    agent.Lacks("restart", starts.error());
   } else if (const std::vector<pid_t> pids = store.Pids(); !pids.empty()) {
-    const std::string upgrade = WhyRestartWouldUpgrade(pids[0]);
-    if (!upgrade.empty()) agent.Lacks("restart", upgrade);
+    const Status current = CheckProgramIsCurrent(pids[0]);
+    if (!current) agent.Lacks("restart", current.error());
   }
   if (!stranger.empty()) {  // The node does not even learn of these processes.
     running.erase("pid_file");
     running.erase("unit");
-  } else if (no_signals.empty()) {
+  } else if (signals) {
     store.Confirm();
     running = store.Describe();
   }

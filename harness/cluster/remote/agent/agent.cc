@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 
+#include "harness/base/format.h"
 #include "harness/cluster/remote/agent/channel.h"
 #include "harness/run/spawn.h"
 
@@ -46,7 +47,7 @@ asio::awaitable<void> Agent::Answer(Json request) {
     } else if (waiting_.contains(name)) {
       result = co_await waiting_[name](std::move(request["arguments"]));
     } else {
-      throw std::runtime_error("the agent has no method " + name);
+      throw std::runtime_error(Format("the agent has no method {}", name));
     }
     answer["result"] = std::move(result);
   } catch (const std::exception& error) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "harness/base/format.h"
 #include "harness/base/version.h"
 #include "harness/cluster/probe/probe.h"
 #include "harness/cluster/processes/node_init.h"
@@ -23,7 +24,7 @@ namespace {
 
 /// The line break before it ends whatever was written last.
 void Announce(const char* event, const Json& body) {
-  const std::string line = "\n" + DumpJson({{"event", event}, {"body", body}}) + "\n";
+  const std::string line = Format("\n{}\n", DumpJson({{"event", event}, {"body", body}}));
   pollfd out = {STDOUT_FILENO, POLLOUT, 0};
   if (poll(&out, 1, 2000) > 0) (void)!write(STDOUT_FILENO, line.data(), line.size());
 }
@@ -46,7 +47,7 @@ Json LackingMechanisms(const Json& session) {
       continue;
     }
     const ProbeResult probe = Probe(mechanism.get<std::string>());
-    if (!probe.works) lacks[probe.name] = probe.detail + "\n  to enable: " + probe.remedy;
+    if (!probe.works) lacks[probe.name] = Format("{}\n  to enable: {}", probe.detail, probe.remedy);
   }
   return lacks;
 }

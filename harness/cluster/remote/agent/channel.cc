@@ -2,6 +2,8 @@
 // reads what has arrived meanwhile, and does not blame its peer.
 #include "harness/cluster/remote/agent/channel.h"
 
+#include "harness/base/format.h"
+
 namespace cleave {
 
 static constexpr size_t kLongestMessage = 64 << 20, kMostSkipped = 1000;
@@ -74,7 +76,7 @@ void Channel::Tick() {
   tick_.async_wait([this, self = shared_from_this()](boost::system::error_code) {
     if (!in_.is_open()) return;
     if (patience_ > 0 && ++silent_ > patience_) {
-      return End("it was silent for " + std::to_string(patience_) + " s");
+      return End(Format("it was silent for {} s", patience_));
     }
     if (beats_ && unsent_.empty()) SendBytes("\n");
     Tick();

@@ -12,6 +12,7 @@
 #include <fstream>
 #include <thread>
 
+#include "harness/base/format.h"
 #include "harness/base/write_file.h"
 #include "harness/cluster/remote/agent/undo_journal.h"
 
@@ -40,7 +41,7 @@ std::string RunBeside(const std::string& run) {
 ScopedFd LockMachine(const std::string& run, const std::string& node) {
   sockaddr_un address = {};
   address.sun_family = AF_UNIX;
-  const std::string name = "cleave-agent/" + run + "/" + node;
+  const std::string name = Format("cleave-agent/{}/{}", run, node);
   const size_t size = offsetof(sockaddr_un, sun_path) + 1 +
                       name.copy(address.sun_path + 1, sizeof address.sun_path - 1);
   std::string other;
@@ -51,23 +52,27 @@ ScopedFd LockMachine(const std::string& run, const std::string& node) {
     other = bound ? RunBeside(run) : run;
     if (other.empty()) return lock;
   }
-  throw std::runtime_error("another run of Cleave uses this machine (" + other +
-                           "). If its controller is dead, it ends within 30 s");
+  throw std::runtime_error(
+      Format("another run of Cleave uses this machine ({}). If its controller is dead, it ends "
+             "within 30 s",
+             other));
 }
 
 AgentFolder::AgentFolder(std::filesystem::path path) : path_(std::move(path)) {
-  if (mkdir(path_.c_str(), 0700) != 0 && errno != EEXIST) ThrowErrno("making " + path_.string());
+  if (mkdir(path_.c_str(), 0700) != 0 && errno != EEXIST)
+    ThrowErrno(Format("making {}", path_.string()));
   lock_ = ScopedFd(open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
   struct stat status = {};
   const bool own = fstat(lock_.get(), &status) == 0 && status.st_uid == geteuid() &&
                    (status.st_mode & 077) == 0 && (is_empty(path_) || exists(path_ / kFolderMark));
   if (!own) {
-    throw std::runtime_error(path_.string() +
-                             " exists, and no agent of this user made it: move it away, or name "
-                             "another \"directory\" in the cluster file");
+    throw std::runtime_error(
+        Format("{} exists, and no agent of this user made it: move it away, or name another "
+               "\"directory\" in the cluster file",
+               path_.string()));
   }
   if (flock(lock_.get(), LOCK_EX | LOCK_NB) != 0) {
-    throw std::runtime_error("another run of Cleave uses " + path_.string());
+    throw std::runtime_error(Format("another run of Cleave uses {}", path_.string()));
   }
   WriteFile(path_ / kFolderMark, "");
 }
@@ -78,7 +83,7 @@ std::vector<std::string> AgentFolder::Clean() {
   for (const auto& entry : std::filesystem::directory_iterator(path_)) {
     if (entry.path().filename() != kFolderMark) removed += remove_all(entry.path());
   }
-  if (removed > 0) done.push_back("removed the files in " + path_.string());
+  if (removed > 0) done.push_back(Format("removed the files in {}", path_.string()));
   return done;
 }
 

@@ -7,6 +7,7 @@
 #include <set>
 #include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/cluster/processes/namespace_processes.h"
 #include "harness/cluster/remote/agent/store_identity.h"
 
@@ -47,7 +48,7 @@ bool IsFleeting(const ListedMount& mount) {
 std::string DataIn(const std::vector<pid_t>& pids, const std::string& path,
                    const std::filesystem::path& agent_folder) {
   namespace fs = std::filesystem;
-  const std::string root = "/proc/" + std::to_string(pids.at(0)) + "/root";
+  const std::string root = Format("/proc/{}/root", pids.at(0));
   std::set<std::string> mounted;
   for (const ListedMount& mount : MountsOf(pids[0])) mounted.insert(mount.path);
   std::error_code error, ignored;
@@ -62,7 +63,7 @@ std::string DataIn(const std::vector<pid_t>& pids, const std::string& path,
   }
   // Redis writes into its working directory, and may not have done so yet.
   for (const pid_t pid : pids) {
-    const std::string cwd = fs::read_symlink("/proc/" + std::to_string(pid) + "/cwd", ignored);
+    const std::string cwd = fs::read_symlink(Format("/proc/{}/cwd", pid), ignored);
     if ((cwd + "/").starts_with(path + "/")) return "the store's working directory";
   }
   const bool vanished = error == std::errc::no_such_file_or_directory;

@@ -9,6 +9,7 @@
 
 #include <thread>
 
+#include "harness/base/format.h"
 #include "harness/base/version.h"
 #include "harness/cluster/remote/agent/channel.h"
 #include "harness/cluster/remote/agent/store_identity.h"
@@ -64,7 +65,7 @@ Json AgentGreeting() {
   struct sysinfo info = {};
   sysinfo(&info);
   const Json facts = {{"hostname", machine.nodename},
-                      {"kernel", std::string(machine.sysname) + " " + machine.release},
+                      {"kernel", Format("{} {}", machine.sysname, machine.release)},
                       {"architecture", machine.machine},
                       {"cores", std::thread::hardware_concurrency()},
                       {"memory", static_cast<uint64_t>(info.totalram) * info.mem_unit},

@@ -7,6 +7,7 @@
 #include <fstream>
 
 #include "harness/base/base64.h"
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 
 namespace cleave {
@@ -42,7 +43,7 @@ void LogTail::Follow(const std::filesystem::path& name, bool whole) {
   }
   if (whole && size - place.sent > kMostLogBacklog) {
     const uint64_t skipped = size - place.sent - kMostLogBacklog;
-    send("\ncleave: " + std::to_string(skipped) + " bytes came too fast and are left out\n", false);
+    send(Format("\ncleave: {} bytes came too fast and are left out\n", skipped), false);
     place.sent += skipped;
   }
   while (place.sent < size) {
@@ -60,12 +61,12 @@ void WriteLogPiece(const std::filesystem::path& folder, const Json& piece) {
   const auto name = std::filesystem::path(piece.value("file", "")).lexically_normal();
   const auto bytes = Base64Decode(piece.value("bytes", ""));
   if (!bytes || name.empty() || name.is_absolute() || *name.begin() == "..") {
-    throw std::runtime_error("it sent a wrong piece of the log " + name.string());
+    throw std::runtime_error(Format("it sent a wrong piece of the log {}", name.string()));
   }
   const std::filesystem::path file = folder / name;
   if (name.has_parent_path()) create_directories(file.parent_path());
   std::ofstream out(file, piece.value("anew", false) ? std::ios::trunc : std::ios::app);
-  if (!(out << *bytes << std::flush)) ThrowErrno("writing " + file.string());
+  if (!(out << *bytes << std::flush)) ThrowErrno(Format("writing {}", file.string()));
 }
 
 }  // namespace cleave

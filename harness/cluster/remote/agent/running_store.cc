@@ -14,7 +14,9 @@
 #include <thread>
 
 #include "harness/base/child_process.h"
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
+#include "harness/base/status.h"
 #include "harness/cluster/processes/namespace_processes.h"
 #include "harness/cluster/remote/agent/store_identity.h"
 
@@ -45,7 +47,7 @@ std::vector<pid_t> PidOfFile(const std::string& path) {
 /// The cgroup of the system's unit is in slices only. A user's or a container's unit may have the
 /// same name, but lies within another unit.
 bool IsInUnit(pid_t pid, const std::string& unit) {
-  std::ifstream groups("/proc/" + std::to_string(pid) + "/cgroup");
+  std::ifstream groups(Format("/proc/{}/cgroup", pid));
   for (std::string line; std::getline(groups, line);) {
     std::istringstream path(line.substr(line.find('/') + 1));
     std::string part;
@@ -59,15 +61,16 @@ bool IsOnPath(const std::string& program) {
   return access(FindUserProgram(program).c_str(), X_OK) == 0;
 }
 
-std::string WhyNoStartOfUnit(const std::string& unit) {
-  if (geteuid() != 0) return "only root can start a unit";
+Status CheckCanStartUnit(const std::string& unit) {
+  if (geteuid() != 0) return std::unexpected("only root can start a unit");
   std::error_code missing;
   for (const std::string folder : {"/etc/systemd/system/", "/run/systemd/system/"}) {
     if (std::filesystem::read_symlink(folder + unit, missing) != "/dev/null") continue;
-    return unit + " is masked, so systemd would not start it again";
+    return std::unexpected(Format("{} is masked, so systemd would not start it again", unit));
   }
-  if (!std::filesystem::exists("/run/systemd/transient/" + unit, missing)) return "";
-  return unit + " is transient, and would vanish with its processes: add \"start\"";
+  if (!std::filesystem::exists("/run/systemd/transient/" + unit, missing)) return {};
+  return std::unexpected(
+      Format("{} is transient, and would vanish with its processes: add \"start\"", unit));
 }
 
 /// The server must keep no descriptor of the agent: not its link, its lock or its firewall table.
@@ -137,7 +140,7 @@ std::vector<pid_t> AdoptedStore::Named() const {
     const bool successor = description_.at("program") == ProcessFile(pids[0], "comm") &&
                            StatOf(pids[0]).value_or(ProcessStat{}).started >=
                                description_.value("confirmed", int64_t{0});
-    if (!successor && !WhyNotTheStore(description_, pids).empty()) pids.clear();
+    if (!successor && !CheckIsTheStore(description_, pids)) pids.clear();
     return pids;
   }
   const std::string unit = description_.value("unit", "");
@@ -180,13 +183,14 @@ std::vector<pid_t> AdoptedStore::Pids() {
   return pids;
 }
 
-std::string AdoptedStore::WhyNoStart() const {
+Status AdoptedStore::CheckCanStart() const {
   if (description_.contains("start")) {
     const std::string program = description_.at("start").at(0);
-    return IsOnPath(program) ? "" : "it has no program " + program + " to start the store again";
+    if (IsOnPath(program)) return {};
+    return std::unexpected(Format("it has no program {} to start the store again", program));
   }
-  if (description_.contains("unit")) return WhyNoStartOfUnit(description_.value("unit", ""));
-  return "\"running\" has no \"start\", so the store could not be started again";
+  if (description_.contains("unit")) return CheckCanStartUnit(description_.value("unit", ""));
+  return std::unexpected("\"running\" has no \"start\", so the store could not be started again");
 }
 
 SafetyAnswer AdoptedStore::DiesWithLogin() const {

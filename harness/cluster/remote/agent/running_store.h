@@ -12,6 +12,7 @@
 
 #include "harness/base/json.h"
 #include "harness/base/safety_answer.h"
+#include "harness/base/status.h"
 
 namespace cleave {
 
@@ -28,8 +29,8 @@ class AdoptedStore {
   void Confirm();
   /// Whether a process that Pids has listed still lives.
   bool Lives(pid_t pid) const;
-  /// Why Launch cannot work, or "".
-  std::string WhyNoStart() const;
+  /// Whether Launch can work.
+  Status CheckCanStart() const;
   /// Whether logind would kill a store that Launch starts, when the agent's login ends.
   SafetyAnswer DiesWithLogin() const;
   /// Runs the start command, detached from the agent. Does not wait.

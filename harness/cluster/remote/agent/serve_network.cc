@@ -1,5 +1,6 @@
 // The agent's methods "cut" and "disturb", and its state "network": a HostNetwork for a
 // RemoteNetwork. And "guard-ports": a PortGuard.
+#include "harness/base/format.h"
 #include "harness/cluster/network/host_network.h"
 #include "harness/cluster/network/port_guard.h"
 #include "harness/cluster/remote/agent/serve_node.h"
@@ -28,9 +29,10 @@ std::shared_ptr<HostNetwork> NetworkOfSession(const Json& session) {
   for (const Json& node : session.at("nodes")) {
     for (const Json& way_in : ways_in) {
       if (way_in != node.at("address")) continue;
-      throw std::runtime_error("the controller or its jump host shares the address " +
-                               node.value("address", "") +
-                               " with a node, so a fault would cut its own way in");
+      throw std::runtime_error(
+          Format("the controller or its jump host shares the address {} with a node, so a fault "
+                 "would cut its own way in",
+                 node.value("address", "")));
     }
   }
   return std::make_shared<HostNetwork>(PathsOfNodes(session.at("nodes")),

@@ -9,8 +9,10 @@
 #include <set>
 #include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
-#include "harness/base/words.h"
+#include "harness/base/split.h"
+#include "harness/base/status.h"
 #include "harness/cluster/processes/namespace_processes.h"
 #include "harness/run/nodes/socket_table.h"
 
@@ -21,8 +23,7 @@ namespace {
 std::vector<ListedSocket> ListenersAround(pid_t pid) {
   auto sockets = ParseSocketTable(ProcessFile(pid, "net/tcp") + ProcessFile(pid, "net/tcp6"));
   std::erase_if(sockets, [](const ListedSocket& socket) { return !socket.listens; });
-  std::istringstream lines(ProcessFile(pid, "net/unix"));
-  for (std::string line; std::getline(lines, line);) {
+  for (const std::string& line : SplitLines(ProcessFile(pid, "net/unix"))) {
     std::string skipped, flags, inode;
     std::istringstream(line) >> skipped >> skipped >> skipped >> flags >> skipped >> skipped >>
         inode;
@@ -35,7 +36,7 @@ std::vector<ListedSocket> ListenersAround(pid_t pid) {
 class ListenerFinder {
  public:
   std::vector<ListedSocket> HeldBy(pid_t pid) {
-    const std::filesystem::path folder = "/proc/" + std::to_string(pid);
+    const std::filesystem::path folder = Format("/proc/{}", pid);
     std::error_code error, gone;
     std::set<std::string> held;
     std::filesystem::directory_iterator each(folder / "fd", error);
@@ -47,7 +48,7 @@ class ListenerFinder {
     if (!tables_.contains(network)) tables_[network] = ListenersAround(pid);
     std::vector<ListedSocket> sockets = tables_[network];
     std::erase_if(sockets, [&](const ListedSocket& socket) {
-      return !held.contains("socket:[" + socket.inode + "]");
+      return !held.contains(Format("socket:[{}]", socket.inode));
     });
     return sockets;
   }
@@ -69,7 +70,7 @@ bool AnyServes(const std::vector<ListedSocket>& sockets, const Json& wanted) {
 
 /// A server that has the number `pid` in a pid namespace of its own; 0 if there is none.
 pid_t NamesakeOf(pid_t pid) {
-  const std::string last = "\t" + std::to_string(pid);
+  const std::string last = Format("\t{}", pid);
   for (const pid_t other : AllProcesses()) {
     std::istringstream lines(ProcessFile(other, "status"));
     for (std::string line; other != pid && std::getline(lines, line);) {
@@ -82,13 +83,13 @@ pid_t NamesakeOf(pid_t pid) {
 
 std::string NameOfProcess(pid_t pid) {
   const std::string program = ProcessFile(pid, "comm");
-  return "process " + std::to_string(pid) + " (" + program.substr(0, program.find('\n')) + ")";
+  return Format("process {} ({})", pid, program.substr(0, program.find('\n')));
 }
 
 }  // namespace
 
 std::string ProcessFile(pid_t pid, const std::string& name) {
-  return ContentOfFile("/proc/" + std::to_string(pid) + "/" + name);
+  return ContentOfFile(Format("/proc/{}/{}", pid, name));
 }
 
 bool SocketsOfContainerAreHidden() {
@@ -97,7 +98,7 @@ bool SocketsOfContainerAreHidden() {
   return finder.blind();
 }
 
-std::string WhyNotTheStore(const Json& running, const std::vector<pid_t>& pids) {
+Status CheckIsTheStore(const Json& running, const std::vector<pid_t>& pids) {
   const pid_t named = pids.at(0);
   const bool container = running.contains("pid_1");
   std::vector<ListedSocket> around = ListenersAround(getpid());
@@ -108,7 +109,7 @@ std::string WhyNotTheStore(const Json& running, const std::vector<pid_t>& pids) 
     std::ranges::copy(finder.HeldBy(pid), std::back_inserter(held));
   }
   if (container && finder.blind()) held = around;
-  around.insert(around.end(), held.begin(), held.end());
+  around.append_range(held);
 
   Json wanted = running.value("serves", Json::array());
   if (running.contains("port")) wanted = Json::array({Json{{"port", running.at("port")}}});
@@ -119,20 +120,25 @@ std::string WhyNotTheStore(const Json& running, const std::vector<pid_t>& pids) 
   // A descendant's socket proves less: the number may be that of the container's runtime.
   if (running.contains("pid_file") && (port.is_null() || !AnyServes(finder.HeldBy(named), port))) {
     if (const pid_t namesake = NamesakeOf(named); namesake != 0) {
-      return running.value("pid_file", "") + " names " + NameOfProcess(named) + ", which is not " +
-             "known to be the store: " + NameOfProcess(namesake) + " has that number in a " +
-             "container. Name the container in the cluster file";
+      return std::unexpected(
+          Format("{} names {}, which is not known to be the store: {} has that number in a "
+                 "container. Name the container in the cluster file",
+                 running.value("pid_file", ""), NameOfProcess(named), NameOfProcess(namesake)));
     }
   }
-  if (serves) return "";
-  const std::string subject = container ? "the container"
-                                        : NameOfProcess(named) + " of " +
-                                              running.value("pid_file", running.value("unit", ""));
+  if (serves) return {};
+  const std::string subject = container
+                                  ? "the container"
+                                  : Format("{} of {}", NameOfProcess(named),
+                                           running.value("pid_file", running.value("unit", "")));
   if (finder.blind() && !container)
-    return "the sockets of " + subject + " cannot be seen: allow sudo";
-  if (port.is_null()) return subject + " listens on no port, so it is not the store";
-  return subject + " does not serve the store's port " + DumpJson(port.at("port")) +
-         ". If it is the store, as behind a pooler, give its own \"port\" in \"running\"";
+    return std::unexpected(Format("the sockets of {} cannot be seen: allow sudo", subject));
+  if (port.is_null())
+    return std::unexpected(Format("{} listens on no port, so it is not the store", subject));
+  return std::unexpected(
+      Format("{} does not serve the store's port {}. If it is the store, as behind a pooler, give "
+             "its own \"port\" in \"running\"",
+             subject, DumpJson(port.at("port"))));
 }
 
 }  // namespace cleave

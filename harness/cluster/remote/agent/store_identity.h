@@ -8,15 +8,16 @@
 #include <vector>
 
 #include "harness/base/json.h"
+#include "harness/base/status.h"
 
 namespace cleave {
 
-/// "" if one of `pids` listens on the store's port. That is "port" of `running`, or else the first
+/// One of `pids` must listen on the store's port. That is "port" of `running`, or else the first
 /// of its "serves", [{"address", "port"}], on which anything listens. Without both, any port will
 /// do. The first of `pids` is the one that was named.
-std::string WhyNotTheStore(const Json& running, const std::vector<pid_t>& pids);
+Status CheckIsTheStore(const Json& running, const std::vector<pid_t>& pids);
 
-/// Whether WhyNotTheStore must take every socket in the container's network for the container's.
+/// Whether CheckIsTheStore must take every socket in the container's network for the container's.
 bool SocketsOfContainerAreHidden();
 
 /// A whole file of /proc/PID; "" if it cannot be read.

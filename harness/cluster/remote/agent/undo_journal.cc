@@ -4,6 +4,7 @@
 #include <fstream>
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 #include "harness/base/user_json.h"
 #include "harness/base/words.h"
@@ -65,7 +66,7 @@ std::vector<std::string> UndoJournal::Replay() {
       if (!words.empty()) done.push_back(words);
       Forget(entry.key());
     } catch (const std::exception& error) {
-      failures.push_back("cannot undo " + entry.key() + ": " + error.what());
+      failures.push_back(Format("cannot undo {}: {}", entry.key(), error.what()));
     }
   }
   if (!failures.empty()) throw std::runtime_error(Join(failures, "; "));

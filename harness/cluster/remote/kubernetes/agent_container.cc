@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <iostream>
 
+#include "harness/base/format.h"
+#include "harness/base/status.h"
 #include "harness/cluster/remote/kubernetes/kubectl.h"
 #include "harness/cluster/remote/kubernetes/pod_machines.h"
 #include "harness/cluster/remote/kubernetes/pod_object.h"
@@ -41,8 +43,9 @@ asio::awaitable<std::string> AddEphemeral(const Machine& machine, Json pod, cons
   pod["spec"]["ephemeralContainers"].push_back(container);
   // The server checks the uid, and takes nothing but the list, to which one can only add.
   pod["metadata"].erase("resourceVersion");
-  const std::string url = "/api/v1/namespaces/" + PodText(machine.running, "pod/namespace") +
-                          "/pods/" + PodText(machine.running, "pod/name") + "/ephemeralcontainers";
+  const std::string url =
+      Format("/api/v1/namespaces/{}/pods/{}/ephemeralcontainers",
+             PodText(machine.running, "pod/namespace"), PodText(machine.running, "pod/name"));
   return Kubectl(machine.engine, {"replace", "--raw", url, "--filename=-"}, DumpJson(pod));
 }
 
@@ -80,15 +83,15 @@ bool AgentContainerRuns(const Json& pod, const std::string& name, const std::str
   const std::string reason = PodText(state, "waiting/reason");
   if (state.contains("terminated") || reason == "RunContainerError") {
     const Json& told = PodPart(state, reason.empty() ? "terminated" : "waiting");
-    throw std::runtime_error("the container " + name + " does not run. Is " + image +
-                             " the agent's image of this version? " + PodText(told, "reason") +
-                             " " + PodText(told, "message"));
+    throw std::runtime_error(
+        Format("the container {} does not run. Is {} the agent's image of this version? {} {}",
+               name, image, PodText(told, "reason"), PodText(told, "message")));
   }
   if (reason.empty() || reason == "ContainerCreating" || reason == "PodInitializing") {
     return state.contains("running");
   }
-  throw std::runtime_error("the container " + name + " cannot start: " + reason + ": " +
-                           PodText(state, "waiting/message"));
+  throw std::runtime_error(Format("the container {} cannot start: {}: {}", name, reason,
+                                  PodText(state, "waiting/message")));
 }
 
 asio::awaitable<void> AwaitAgentContainer(const Machine& machine, std::string name) {
@@ -101,7 +104,8 @@ asio::awaitable<void> AwaitAgentContainer(const Machine& machine, std::string na
     }
     if (AgentContainerRuns(pod, name, PodText(site, "image"))) co_return;
     if (std::chrono::steady_clock::now() > end) {
-      throw std::runtime_error("the kubelet has not started the container " + name + " in time");
+      throw std::runtime_error(
+          Format("the kubelet has not started the container {} in time", name));
     }
     timer.expires_after(std::chrono::milliseconds(500));
     co_await timer.async_wait(asio::use_awaitable);
@@ -112,7 +116,7 @@ asio::awaitable<void> EquipMachine(Machine& machine) {
   const Json pod = co_await GetPod(machine);
   const Json site = machine.running.at("pod");
   if (IsBeingDeleted(pod) || PodText(pod, "status/podIP").empty()) {
-    throw std::runtime_error("it " + WhyContainerIsDown(pod, PodText(site, "container")));
+    throw std::runtime_error(Format("it {}", WhyContainerIsDown(pod, PodText(site, "container"))));
   }
   if (!site.contains("rank")) {  // Without the right to watch, no restart would be noticed.
     const std::string url = WatchOfPod(PodText(site, "namespace"), PodText(site, "name"));
@@ -138,19 +142,19 @@ asio::awaitable<void> EquipMachine(Machine& machine) {
   machine.exec.insert(machine.exec.end(), {"exec", "-i", PodText(site, "name"), "-c", name, "--"});
 }
 
-/// "" unless the cluster has refused a container of this rank.
-std::string WhyRankIsRefused(const Json& site, const std::string& rank, const std::string& what) {
+/// Fails if the cluster has refused a container of this rank.
+Status CheckRankIsAdmitted(const Json& site, const std::string& rank, const std::string& what) {
   const std::string words = PodText(site, "refused/" + rank);
-  if (words.empty()) return "";
+  if (words.empty()) return {};
   const size_t rule = words.find("violates PodSecurity");
-  return "it needs " + what + ", which " +
-         (rule != std::string::npos ? PodSecurityRules(words.substr(rule))
-                                    : "is refused: " + words);
+  return std::unexpected(Format("it needs {}, which {}", what,
+                                rule != std::string::npos ? PodSecurityRules(words.substr(rule))
+                                                          : Format("is refused: {}", words)));
 }
 
-/// "" if the store's container listens on one of the store's ports, or if these are unknown. `own`
+/// The store's container must listen on one of the store's ports, unless these are unknown. `own`
 /// has the ports of that container, or is null.
-std::string WhyPodIsStranger(const Json& running, const Json& listening, const Json& own) {
+Status CheckPodIsTheStore(const Json& running, const Json& listening, const Json& own) {
   Json wanted = Json::array();
   for (const Json& each : PodPart(running, "serves")) wanted.push_back(each.at("port"));
   if (running.contains("port")) wanted = Json::array({running.at("port")});
@@ -159,12 +163,14 @@ std::string WhyPodIsStranger(const Json& running, const Json& listening, const J
   const bool sidecar = own.is_array() && std::find_first_of(wanted.begin(), wanted.end(),
                                                             own.begin(), own.end()) == wanted.end();
   if (served != wanted.end() && sidecar) {
-    return "another container than " + PodText(running, "pod/container") + " serves the port " +
-           DumpJson(*served) + R"(. Name the store's "container", or its "port" in "running")";
+    return std::unexpected("another container than " + PodText(running, "pod/container") +
+                           " serves the port " + DumpJson(*served) +
+                           R"(. Name the store's "container", or its "port" in "running")");
   }
-  if (wanted.empty() || served != wanted.end()) return "";
-  return "it does not serve the store's port " + DumpJson(wanted[0]) +
-         R"( on its address. Narrow the "selector", or give the store's "port" in "running")";
+  if (wanted.empty() || served != wanted.end()) return {};
+  return std::unexpected(
+      "it does not serve the store's port " + DumpJson(wanted[0]) +
+      R"( on its address. Narrow the "selector", or give the store's "port" in "running")");
 }
 
 void SetPodLimits(AgentLink& link, const Json& pod, const Json& listening, const Json& own) {
@@ -172,22 +178,25 @@ void SetPodLimits(AgentLink& link, const Json& pod, const Json& listening, const
   const Json& site = machine.running.at("pod");
   const std::string container = PodText(site, "container");
   const auto disposable = machine.running.value("disposable", std::vector<std::string>());
-  const std::string no_network = WhyRankIsRefused(site, kNetworkRank, "NET_ADMIN and NET_RAW");
+  const std::string no_network =
+      CheckRankIsAdmitted(site, kNetworkRank, "NET_ADMIN and NET_RAW").error_or("");
   link.Lacks("network", no_network);
   link.Lacks("packet sockets", no_network);
-  std::string no_cgroup = WhyRankIsRefused(site, kPrivilegedRank, "a privileged container");
+  std::string no_cgroup =
+      CheckRankIsAdmitted(site, kPrivilegedRank, "a privileged container").error_or("");
   if (no_cgroup.empty() && !site.contains("cgroup")) {
     no_cgroup = "its container's cgroup is out of reach; this needs cgroup v2 and Linux 5.14";
   }
   link.Lacks("fault pause", no_cgroup);
-  link.Lacks(kOfKills, no_cgroup.empty() ? WhyNoKill(pod, container, disposable) : no_cgroup);
+  link.Lacks(kOfKills, no_cgroup.empty() ? CheckKillIsSafe(pod, container, disposable).error_or("")
+                                         : no_cgroup);
   link.Lacks("fault cpu", "Cleave does not change the limits of a pod");
   link.Lacks("fault shutdown", "only the kubelet sends SIGTERM to a container: use delete-pod");
   if (!machine.address.empty() && machine.url.contains(machine.address)) {
     link.Lacks(kOfDeletions, "--connect names its address, which would change");
   }
-  link.Lacks(kOfDeletions, WhyNoDeletion(pod, container, disposable));
-  link.Lacks("process", WhyPodIsStranger(machine.running, listening, own));
+  link.Lacks(kOfDeletions, CheckDeletionIsSafe(pod, container, disposable).error_or(""));
+  link.Lacks("process", CheckPodIsTheStore(machine.running, listening, own).error_or(""));
 }
 
 /// Returns what ReportFilesOfStore says. The agent's own container cannot see the store's
@@ -215,7 +224,7 @@ asio::awaitable<Json> LookAtFiles(const Machine& machine, Json pod,
     if (report.contains("files") || report.contains("hidden")) co_return report;
     AgentContainerRuns(pod, name, image);  // It throws after an end without a report.
     if (std::chrono::steady_clock::now() > end) {
-      throw std::runtime_error("the container " + name + " has not ended in time");
+      throw std::runtime_error(Format("the container {} has not ended in time", name));
     }
   }
 }
@@ -233,7 +242,7 @@ asio::awaitable<void> SetLimitsOfFiles(AgentLink& link, Json pod) {
   FaultRisk risk = {
       .faults = "",
       .harm = SafetyAnswer::No(),
-      .question = {.whether = "the files of " + machine.Title() + " are on its volumes",
+      .question = {.whether = Format("the files of {} are on its volumes", machine.Title()),
                    .why = "",
                    .risk = "a kill or a deletion erases all other files",
                    .remedy = kRunAsStoreUser}};
@@ -295,8 +304,9 @@ Json AgentContainer(const Json& pod, const std::string& image, const std::string
 }
 
 asio::awaitable<Json> GetPod(const Machine& machine) {
-  const std::string url = "/api/v1/namespaces/" + PodText(machine.running, "pod/namespace") +
-                          "/pods/" + PodText(machine.running, "pod/name");
+  const std::string url =
+      Format("/api/v1/namespaces/{}/pods/{}", PodText(machine.running, "pod/namespace"),
+             PodText(machine.running, "pod/name"));
   auto get = Kubectl(machine.engine, {"get", "--raw", url});
   const std::string text = co_await std::move(get);
   co_return ParseJson(text);
@@ -307,7 +317,7 @@ asio::awaitable<void> EquipPod(AgentLink& link) {
   try {
     co_await EquipMachine(link.machine());
   } catch (const std::runtime_error& error) {
-    throw std::runtime_error(link.machine().Title() + ": " + error.what());
+    throw std::runtime_error(Format("{}: {}", link.machine().Title(), error.what()));
   }
 }
 
@@ -317,8 +327,8 @@ asio::awaitable<void> FindPodLimits(AgentLink& link) {
   const std::string container = PodText(machine.running, "pod/container");
   const std::string id = RunningContainerId(pod, container);
   if (id.empty()) {
-    throw std::runtime_error(machine.Title() + ": the container " + container +
-                             " does not run: it " + WhyContainerIsDown(pod, container));
+    throw std::runtime_error(Format("{}: the container {} does not run: it {}", machine.Title(),
+                                    container, WhyContainerIsDown(pod, container)));
   }
   auto follow = link.Call("follow-container", id);
   const Json followed = co_await std::move(follow);
@@ -332,8 +342,9 @@ asio::awaitable<void> FindPodLimits(AgentLink& link) {
     try {
       co_await std::move(may);
     } catch (const KubectlError& error) {
-      link.Lacks(kOfDeletions, "RBAC does not confirm that you have the verb delete on it: " +
-                                   std::string(error.what()));
+      link.Lacks(
+          kOfDeletions,
+          Format("RBAC does not confirm that you have the verb delete on it: {}", error.what()));
     }
   }
   auto ask = link.Call("listening-ports", nullptr);

@@ -4,6 +4,7 @@
 // higher one; and "cgroup" if the agent can freeze and kill the store's container.
 #pragma once
 
+#include "harness/base/format.h"
 #include "harness/cluster/remote/agent_link.h"
 
 namespace cleave {
@@ -13,7 +14,7 @@ inline constexpr const char *kPrivilegedRank = "privileged", *kNetworkRank = "ne
                             *kPlainRank = "plain";
 
 /// How the names of such containers begin.
-inline std::string NameOfRank(const std::string& rank) { return "cleave-" + rank + "-"; }
+inline std::string NameOfRank(const std::string& rank) { return Format("cleave-{}-", rank); }
 
 /// The entry for the pod's "ephemeralContainers", with a name that is not taken. Without
 /// privileges, it runs as the user of the container `store`.

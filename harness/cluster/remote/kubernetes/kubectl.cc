@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <sys/mman.h>
 
+#include "harness/base/format.h"
 #include "harness/cluster/remote/agent/channel.h"
 #include "harness/cluster/remote/agent_command.h"
 #include "harness/record/logins/secrets.h"
@@ -39,7 +40,7 @@ std::string KubectlComplaint(const ScopedFd& errors) {
 asio::awaitable<std::string> Kubectl(std::vector<std::string> kubectl,
                                      std::vector<std::string> arguments, std::string input,
                                      std::function<bool()> give_up) {
-  kubectl.insert(kubectl.end(), arguments.begin(), arguments.end());
+  kubectl.append_range(arguments);
   ChildOptions command = UserCommand(kubectl);
   const ScopedFd in = KubectlFile(), out = KubectlFile(), errors = KubectlFile();
   Checked(pwrite(in.get(), input.data(), input.size(), 0), "writing kubectl's input");
@@ -57,8 +58,8 @@ asio::awaitable<std::string> Kubectl(std::vector<std::string> kubectl,
   const std::string ending = process.End();
   if (process.succeeded()) co_return KubectlText(out);
   const std::string words = KubectlComplaint(errors);
-  if (!words.empty()) throw KubectlError("kubectl: " + words);
-  throw KubectlError("`kubectl " + arguments.at(0) + "` " + (late ? "got no answer" : ending));
+  if (!words.empty()) throw KubectlError(Format("kubectl: {}", words));
+  throw KubectlError(Format("`kubectl {}` {}", arguments.at(0), late ? "got no answer" : ending));
 }
 
 std::string KubectlNow(const std::vector<std::string>& kubectl,

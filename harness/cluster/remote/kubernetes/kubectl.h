@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/base/child_process.h"
+#include "harness/base/format.h"
 #include "harness/base/json.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/run/asio.h"
@@ -31,7 +32,7 @@ std::string KubectlNow(const std::vector<std::string>& kubectl, std::vector<std:
 
 /// The URL for `kubectl get --raw`.
 inline std::string WatchOfPod(const std::string& space, const std::string& pod) {
-  return "/api/v1/namespaces/" + space + "/pods?watch=1&fieldSelector=metadata.name%3D" + pod;
+  return Format("/api/v1/namespaces/{}/pods?watch=1&fieldSelector=metadata.name%3D{}", space, pod);
 }
 
 /// Hears of every change of the pod with this name, and first of its present state. Its kubectl

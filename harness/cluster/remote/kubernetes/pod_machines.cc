@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/json_reader.h"
 #include "harness/base/words.h"
 #include "harness/cluster/remote/kubernetes/kubectl.h"
@@ -55,8 +56,9 @@ void CheckPodKeys(const Json& file) {
 }
 
 std::string PlaceOfPods(const std::string& space, const std::string& context) {
-  return "the namespace " + space + " of " +
-         (context.empty() ? "the cluster that Cleave runs in" : "the context " + context);
+  return Format(
+      "the namespace {} of {}", space,
+      context.empty() ? "the cluster that Cleave runs in" : Format("the context {}", context));
 }
 
 std::string ContainersOfPods(const ClusterFile& file) {
@@ -104,7 +106,7 @@ ClusterFile ClusterOfPods(const Json& file) {
         if (std::ranges::count(cluster.machines, member.label, &Machine::label) +
                 std::ranges::count(cluster.members, member.label, &Machine::label) >
             0) {
-          throw UsageError("two selectors match the " + member.label);
+          throw UsageError(Format("two selectors match the {}", member.label));
         }
         member.role = role;
         cluster.members.push_back(std::move(member));
@@ -118,7 +120,7 @@ ClusterFile ClusterOfPods(const Json& file) {
 /// Some networks put the server in the place of its service before the pod's rules see a packet.
 Machine ApiServerOf(const ClusterFile& file) {
   const auto get = [&file](const std::string& kind) {
-    const std::string url = "/api/v1/namespaces/default/" + kind + "/kubernetes";
+    const std::string url = Format("/api/v1/namespaces/default/{}/kubernetes", kind);
     return TryParseJson(KubectlNow(file.machines[0].engine, {"get", "--raw", url}));
   };
   Machine peer = {.label = "the API server", .role = kApiServer};
@@ -148,8 +150,10 @@ void RefuseStrayPods(const ClusterFile& file) {
       return kind(other).first != own.first && kind(other).second != own.second;
     });
     if (2 * strangers <= std::ssize(file.machines)) continue;
-    throw UsageError("the " + machine.label + " matches the \"selector\", but runs " + own.second +
-                     ", unlike most others\n  narrow the selector to the store's own pods");
+    throw UsageError(
+        Format("the {} matches the \"selector\", but runs {}, unlike most others\n"
+               "  narrow the selector to the store's own pods",
+               machine.label, own.second));
   }
 }
 
@@ -162,21 +166,23 @@ ClusterFile ClusterOfPodList(const Json& file, const std::vector<std::string>& k
     if (phase != "Succeeded" && phase != "Failed") pods[{name.size(), name}] = pod;
   }
   if (pods.empty() || pods.size() > kMostPods) {
-    throw UsageError(std::to_string(pods.size()) + " pods match " +
-                     PodText(file, "kubernetes/selector") + " in " + PlaceOfPods(space, context) +
-                     ", and Cleave needs 1 to " + std::to_string(kMostPods));
+    throw UsageError(Format("{} pods match {} in {}, and Cleave needs 1 to {}", pods.size(),
+                            PodText(file, "kubernetes/selector"), PlaceOfPods(space, context),
+                            kMostPods));
   }
   ClusterFile cluster;
   for (const auto& [order, pod] : pods) {
     const std::string& name = order.second;
     if (PodPart(pod, "spec/hostNetwork") == true) {
-      throw UsageError("the pod " + name + " has hostNetwork, so a fault would hit its whole " +
-                       "node: name the machines with \"ssh\" instead");
+      throw UsageError(
+          Format("the pod {} has hostNetwork, so a fault would hit its whole node: name the "
+                 "machines with \"ssh\" instead",
+                 name));
     }
     const std::string container = StoreContainer(pod, PodText(file, "kubernetes/container"));
     Machine& machine = cluster.machines.emplace_back();
-    machine.name = "n" + std::to_string(cluster.machines.size());
-    machine.label = "pod " + name;
+    machine.name = Format("n{}", cluster.machines.size());
+    machine.label = Format("pod {}", name);
     machine.exec = machine.engine = kubectl;  // Until there is an agent, for the look.
     machine.exec.insert(machine.exec.end(), {"exec", "-i", name, "-c", container, "--"});
     machine.address = PodText(pod, "status/podIP");
@@ -209,16 +215,15 @@ std::vector<std::string> PodActions(const ClusterFile& file, const PodNeeds& nee
   const Json& first = file.machines.front().running.at("pod");
   std::vector<std::string> pods;
   for (const Machine& machine : file.machines) {
-    pods.push_back(PodText(machine.running, "pod/name") + " (" + machine.name + ")");
+    pods.push_back(Format("{} ({})", PodText(machine.running, "pod/name"), machine.name));
   }
   const char* how = needs.pause || needs.kill ? "PRIVILEGED"
                     : needs.network           ? "with NET_ADMIN and NET_RAW"
                                               : "without privileges";
   std::vector<std::string> actions = {
-      "work in " + PlaceOfPods(PodText(first, "namespace"), PodText(first, "context")) +
-          ", on the pods " + Join(pods),
-      "add an ephemeral container to each, " + std::string(how) + ", from " +
-          PodText(first, "image"),
+      Format("work in {}, on the pods {}",
+             PlaceOfPods(PodText(first, "namespace"), PodText(first, "context")), Join(pods)),
+      Format("add an ephemeral container to each, {}, from {}", how, PodText(first, "image")),
       "LEAVE that container's entry in the pod: it ends after the run, but cannot be removed"};
   if (needs.kill || needs.deletion) {
     actions.emplace_back(
@@ -230,11 +235,12 @@ std::vector<std::string> PodActions(const ClusterFile& file, const PodNeeds& nee
 
 std::vector<std::string> PodFaultActions(const ClusterFile& file, const PodNeeds& needs) {
   std::vector<std::string> actions;
-  const std::string container = "the container " + ContainersOfPods(file);
-  if (needs.pause) actions.push_back("freeze " + container + ", which its probes may notice");
+  const std::string container = Format("the container {}", ContainersOfPods(file));
+  if (needs.pause) actions.push_back(Format("freeze {}, which its probes may notice", container));
   if (needs.kill) {
-    actions.push_back("kill " + container +
-                      ": files outside its volumes are lost, and its restart count stays raised");
+    actions.push_back(
+        Format("kill {}: files outside its volumes are lost, and its restart count stays raised",
+               container));
   }
   if (needs.deletion) {
     actions.emplace_back("DELETE pods, whatever their PodDisruptionBudget, and wait for new ones");

@@ -4,6 +4,7 @@
 #include <fstream>
 #include <iomanip>
 
+#include "harness/base/format.h"
 #include "harness/cluster/remote/agent_command.h"
 #include "harness/cluster/remote/kubernetes/agent_container.h"
 #include "harness/cluster/remote/kubernetes/pod_object.h"
@@ -85,8 +86,9 @@ void PodNode::FollowContainer(const std::string& id) {
   words.insert(words.end(), {"logs", "--follow", Site("name"), "-c", Site("container")});
   if (logged_.empty()) words.emplace_back("--tail=0");
   if (!logged_.empty()) {
-    Note(std::string("Kubernetes has started the container ") +
-         (std::exchange(killed_, false) ? "after a fault" : "again, and no fault had ended it"));
+    Note(Format(
+        "Kubernetes has started the container {}",
+        std::exchange(killed_, false) ? "after a fault" : "again, and no fault had ended it"));
   }
   logged_ = id;
   follower_.emplace(UserCommand(words), logs_ / "stdout.log");
@@ -111,7 +113,7 @@ asio::awaitable<void> PodNode::Step() {
   if (watch_->ended()) {
     const std::string errors = watch_->Errors();
     if (PodNow() - watched_ > std::chrono::seconds(2)) Watch();
-    throw std::runtime_error("cannot watch the pod: " + errors);
+    throw std::runtime_error(Format("cannot watch the pod: {}", errors));
   }
   // A watch that is refused ends at once, and must not count as a success meanwhile.
   const bool young = PodNow() - watched_ < std::chrono::seconds(2);
@@ -134,11 +136,12 @@ asio::awaitable<void> PodNode::Rejoin() {
   const bool had_network = !link_.opened().at("lacks").contains("network");
   co_await link_.Reconnect();
   const std::string why = link_.opened().at("lacks").value("network", "");
-  if (had_network && !why.empty()) co_return link_.Lose("with its new agent, " + why);
+  if (had_network && !why.empty()) co_return link_.Lose(Format("with its new agent, {}", why));
   link_.ExpectAbsence(false);
   const bool same = std::exchange(joined_, Site("uid")) == Site("uid");
-  Note((same ? "the agent is back" : "a new pod has the address " + link_.machine().address) +
-       "; the network faults that are in force are restored");
+  Note(Format("{}; the network faults that are in force are restored",
+              same ? "the agent is back"
+                   : Format("a new pod has the address {}", link_.machine().address)));
 }
 
 asio::awaitable<void> PodNode::Release() {
@@ -157,7 +160,7 @@ asio::awaitable<void> PodNode::Settle() {
 }
 
 asio::awaitable<Json> PodNode::Perform(Json) {
-  throw std::runtime_error(link_.machine().Title() + ": Cleave runs no commands in a pod");
+  throw std::runtime_error(Format("{}: Cleave runs no commands in a pod", link_.machine().Title()));
 }
 
 asio::awaitable<void> PodNode::Stop(std::chrono::milliseconds) {
@@ -166,13 +169,14 @@ asio::awaitable<void> PodNode::Stop(std::chrono::milliseconds) {
 
 asio::awaitable<void> PodNode::Start(const Program&) {
   if (!Running() && !link_.OutOfPatience() && ++waits_ > kMostWaitsForKubelet) {
-    throw std::runtime_error(link_.machine().Title() + " ends again and again, and " +
-                             ExitDescription());
+    throw std::runtime_error(
+        Format("{} ends again and again, and {}", link_.machine().Title(), ExitDescription()));
   }
   const bool backs_off = PodText(pod_, "metadata/uid") == joined_;
-  const AgentLink::Wait back = {[this] { return Running() || !link_.lost().empty(); },
-                                [this] { return "its return, while it " + ExitDescription(); },
-                                backs_off ? kPodTime + kLongestBackOff : kPodTime};
+  const AgentLink::Wait back = {
+      [this] { return Running() || !link_.lost().empty(); },
+      [this] { return Format("its return, while it {}", ExitDescription()); },
+      backs_off ? kPodTime + kLongestBackOff : kPodTime};
   co_await link_.WaitFor(back);
   if (!link_.lost().empty()) throw AgentLost(link_.lost());
   co_await Settle();
@@ -189,7 +193,8 @@ asio::awaitable<void> PodNode::Kill() {
   const std::string id = followed_;
   KillProcess(0);
   for (const Time end = PodNow() + std::chrono::seconds(10); Running() && followed_ == id;) {
-    if (PodNow() > end) throw std::runtime_error(name() + ": its container has outlived SIGKILL");
+    if (PodNow() > end)
+      throw std::runtime_error(Format("{}: its container has outlived SIGKILL", name()));
     co_await Sleep(std::chrono::milliseconds(5));
     co_await Settle();
   }
@@ -225,7 +230,7 @@ std::vector<ProcessState> PodNode::Processes() const {
   if (!Running()) return {};
   const Json& seen = PodPart(link_.state(), "container");
   return {{seen.is_object() ? seen.value("cgroup", 0) : 0,
-           PodPart(seen, "frozen") == true ? 'T' : 'S', "container " + Site("container")}};
+           PodPart(seen, "frozen") == true ? 'T' : 'S', Format("container {}", Site("container"))}};
 }
 
 Json PodNode::Pod() const {
@@ -251,7 +256,8 @@ asio::awaitable<void> PodNode::RequireSameSuccessor() {
     error = failure.what();
   }
   const std::string why = RiskOfSuccessor(pod, set, error).Refusal();
-  if (!why.empty()) throw std::runtime_error(link_.machine().Title() + " is not deleted: " + why);
+  if (!why.empty())
+    throw std::runtime_error(Format("{} is not deleted: {}", link_.machine().Title(), why));
 }
 
 asio::awaitable<void> PodNode::DeletePod() {
@@ -261,7 +267,7 @@ asio::awaitable<void> PodNode::DeletePod() {
   waits_ = 0;
   killed_ = true;
   const Json options = {{"preconditions", {{"uid", uid}}}};
-  const std::string url = "/api/v1/namespaces/" + Site("namespace") + "/pods/" + Site("name");
+  const std::string url = Format("/api/v1/namespaces/{}/pods/{}", Site("namespace"), Site("name"));
   // A kuberc may make `delete` interactive. An old kubectl knows neither that nor the flag.
   std::vector<std::string> words = {"delete", "--raw", url, "--filename=-", "--interactive=false"};
   for (bool done = false; !done; words.pop_back()) {

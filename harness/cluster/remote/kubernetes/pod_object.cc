@@ -4,6 +4,8 @@
 #include <algorithm>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
+#include "harness/base/status.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 
@@ -104,7 +106,7 @@ std::string WhyContainerIsDown(const Json& pod, const std::string& container) {
   const std::string message = PodText(*told, "message");
   if (words.empty()) words = PodText(pod, "status/phase");
   if (!message.empty()) words += ": " + message.substr(0, message.find(" restarting failed"));
-  return "waits for Kubernetes (" + words + ")";
+  return Format("waits for Kubernetes ({})", words);
 }
 
 std::string StoreContainer(const Json& pod, const std::string& named) {
@@ -117,43 +119,49 @@ std::string StoreContainer(const Json& pod, const std::string& named) {
     name = notes.value("kubectl.kubernetes.io/default-container", "");
   }
   if (std::ranges::contains(names, name)) return name;
-  throw UsageError("the pod " + PodText(pod, "metadata/name") + " has the containers " +
-                   Join(names) + ": name the store's as \"container\"");
+  throw UsageError(Format("the pod {} has the containers {}: name the store's as \"container\"",
+                          PodText(pod, "metadata/name"), Join(names)));
 }
 
-std::string WhyNoKill(const Json& pod, const std::string& container,
-                      const std::vector<std::string>& disposable) {
+Status CheckKillIsSafe(const Json& pod, const std::string& container,
+                       const std::vector<std::string>& disposable) {
   const Json& spec = NamedPart(PodPart(pod, "spec/containers"), container);
   if (PodText(pod, "spec/restartPolicy") == "Never" || PodText(spec, "restartPolicy") == "Never") {
-    return "its restartPolicy is Never, so the kubelet would not start it again";
+    return std::unexpected("its restartPolicy is Never, so the kubelet would not start it again");
   }
   // Unlike Docker, the kubelet makes a new container for each start.
-  if (!DataMounts(pod, container).empty() || IsGivenUp("/", disposable)) return "";
-  return "it has no volume for data, and a restart erases a container's own files. Give it one" +
-         HowToGiveUp("/");
+  if (!DataMounts(pod, container).empty() || IsGivenUp("/", disposable)) return {};
+  return std::unexpected(Format(
+      "it has no volume for data, and a restart erases a container's own files. Give it one{}",
+      HowToGiveUp("/")));
 }
 
-std::string WhyNoDeletion(const Json& pod, const std::string& container,
-                          const std::vector<std::string>& disposable) {
+Status CheckDeletionIsSafe(const Json& pod, const std::string& container,
+                           const std::vector<std::string>& disposable) {
   std::string owner;
   for (const Json& each : PodPart(pod, "metadata/ownerReferences")) {
     if (PodPart(each, "controller") == true) owner = PodText(each, "kind");
   }
-  if (owner.empty()) return "nothing owns it, so nothing would replace it";
+  if (owner.empty()) return std::unexpected("nothing owns it, so nothing would replace it");
   // Nobody can tell what an operator does. A ReplicaSet runs two servers on one volume for a while.
   if (owner != "StatefulSet") {
-    return "it belongs to a " + owner +
-           ", and only a StatefulSet is known to give a successor the same name and data. If you "
-           "know that it does, use --nemesis command --fault-inject 'kubectl delete pod …'";
+    return std::unexpected(
+        Format("it belongs to a {}, and only a StatefulSet is known to give a successor the same "
+               "name and data. If you know that it does, use --nemesis command --fault-inject "
+               "'kubectl delete pod …'",
+               owner));
   }
   const std::vector<WritableMount> mounts = DataMounts(pod, container);
   for (const WritableMount& mount : mounts) {
     if (OutlivesPod(mount.kind) || IsGivenUp(mount.path, disposable)) continue;
-    return "its successor may lack " + mount.path + ", which is a volume of the kind " +
-           mount.kind + ". Use a PersistentVolumeClaim" + HowToGiveUp(mount.path);
+    return std::unexpected(
+        Format("its successor may lack {}, which is a volume of the kind {}. Use a "
+               "PersistentVolumeClaim{}",
+               mount.path, mount.kind, HowToGiveUp(mount.path)));
   }
-  if (!mounts.empty() || IsGivenUp("/", disposable)) return "";
-  return "its successor would be empty. Give it a PersistentVolumeClaim" + HowToGiveUp("/");
+  if (!mounts.empty() || IsGivenUp("/", disposable)) return {};
+  return std::unexpected(
+      Format("its successor would be empty. Give it a PersistentVolumeClaim{}", HowToGiveUp("/")));
 }
 
 std::vector<std::string> PathsOfVolumes(const Json& pod, const std::string& container) {
@@ -190,10 +198,10 @@ SafetyAnswer LosesFiles(const Json& pod, const std::string& container,
       if (!sign.also_scratch && LiesInScratchFolder(path)) continue;
       if (IsGivenUp(path, disposable) || kept(path) != sign.kept) continue;
       if (sign.kept) return SafetyAnswer::No();
-      return SafetyAnswer::Yes(
-          "the store writes " + path + ", which " + (deletion ? "a deletion" : "a restart") +
-          " would erase. Keep it on a " + (deletion ? "PersistentVolumeClaim" : "volume") +
-          HowToGiveUp(path.substr(0, std::max<size_t>(1, path.rfind('/')))));
+      return SafetyAnswer::Yes(Format(
+          "the store writes {}, which {} would erase. Keep it on a {}{}", path,
+          deletion ? "a deletion" : "a restart", deletion ? "PersistentVolumeClaim" : "volume",
+          HowToGiveUp(path.substr(0, std::max<size_t>(1, path.rfind('/'))))));
     }
   }
   const auto given_up = [&](const Json& file) {

@@ -7,6 +7,7 @@
 
 #include "harness/base/json.h"
 #include "harness/base/safety_answer.h"
+#include "harness/base/status.h"
 
 namespace cleave {
 
@@ -27,12 +28,12 @@ std::string WhyContainerIsDown(const Json& pod, const std::string& container);
 /// The container that is the store: `named`, the only one, or kubectl's default. Throws UsageError.
 std::string StoreContainer(const Json& pod, const std::string& named);
 
-/// Why a kill of the container, or the pod's deletion, would lose data or would not heal; "" if it
-/// is safe. `disposable`: the paths that the user gives up.
-std::string WhyNoKill(const Json& pod, const std::string& container,
-                      const std::vector<std::string>& disposable);
-std::string WhyNoDeletion(const Json& pod, const std::string& container,
-                          const std::vector<std::string>& disposable);
+/// These fail if a kill of the container, or the pod's deletion, would lose data or would not heal.
+/// `disposable`: the paths that the user gives up.
+Status CheckKillIsSafe(const Json& pod, const std::string& container,
+                       const std::vector<std::string>& disposable);
+Status CheckDeletionIsSafe(const Json& pod, const std::string& container,
+                           const std::vector<std::string>& disposable);
 
 /// Where the container may write to a volume.
 std::vector<std::string> PathsOfVolumes(const Json& pod, const std::string& container);

@@ -3,6 +3,8 @@
 
 #include <fcntl.h>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 
 PodPorts::PodPorts(asio::io_context& io, AgentLink& link, const std::vector<uint16_t>& ports)
@@ -10,16 +12,16 @@ PodPorts::PodPorts(asio::io_context& io, AgentLink& link, const std::vector<uint
       link_(link),
       tunnel_([&link](Json piece) { link.Send("tunnel", std::move(piece)); }) {
   // Other runs on this machine have other pids. The last number is that of the node.
-  address_ = "127." + std::to_string(1 + getpid() / 256 % 254) + "." +
-             std::to_string(getpid() % 256) + "." + link.machine().name.substr(1);
+  address_ = Format("127.{}.{}.{}", 1 + getpid() / 256 % 254, getpid() % 256,
+                    link.machine().name.substr(1));
   for (const uint16_t port : ports) {
     try {
       Open(port);
     } catch (const boost::system::system_error& error) {
       throw std::runtime_error(
-          "cannot offer the port " + std::to_string(port) + " of " + link.machine().Title() +
-          " at " + address_ + ": " + error.code().message() +
-          "\n  free that port on this machine, or name the hosts in --connect");
+          Format("cannot offer the port {} of {} at {}: {}\n"
+                 "  free that port on this machine, or name the hosts in --connect",
+                 port, link.machine().Title(), address_, error.code().message()));
     }
   }
   link.OnEvent("tunnel", [this](const Json& piece) { tunnel_.Take(piece); });

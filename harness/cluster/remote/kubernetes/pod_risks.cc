@@ -3,6 +3,8 @@
 
 #include <map>
 
+#include "harness/base/format.h"
+#include "harness/base/status.h"
 #include "harness/cluster/remote/kubernetes/kubectl.h"
 #include "harness/cluster/remote/kubernetes/pod_object.h"
 
@@ -20,24 +22,26 @@ int64_t NumberInSet(const Json& set, std::string_view path, int64_t otherwise) {
 
 SafetyAnswer SuccessorDiffers(const Json& pod, const Json& set) {
   const std::string name = PodText(pod, "metadata/name");
-  const std::string subject = "the StatefulSet " + PodText(set, "metadata/name");
+  const std::string subject = Format("the StatefulSet {}", PodText(set, "metadata/name"));
   const int64_t place = std::strtoll(name.c_str() + name.rfind('-') + 1, nullptr, 10) -
                         NumberInSet(set, "spec/ordinals/start", 0);
   if (IsBeingDeleted(set) || place < 0 || place >= NumberInSet(set, "spec/replicas", 1)) {
-    return SafetyAnswer::Yes(subject +
-                             " is being deleted or scaled down, and would not replace it");
+    return SafetyAnswer::Yes(
+        Format("{} is being deleted or scaled down, and would not replace it", subject));
   }
   if (NumberInSet(set, "status/observedGeneration", 0) <
       NumberInSet(set, "metadata/generation", 0)) {
-    return SafetyAnswer::Yes(subject + " has a change that Kubernetes has not taken up yet");
+    return SafetyAnswer::Yes(
+        Format("{} has a change that Kubernetes has not taken up yet", subject));
   }
   const bool held = PodText(set, "spec/updateStrategy/type") == "RollingUpdate" &&
                     place < NumberInSet(set, "spec/updateStrategy/rollingUpdate/partition", 0);
   const std::string next = PodText(set, held ? "status/currentRevision" : "status/updateRevision");
   if (next == PodText(pod, kRevisionLabel)) return SafetyAnswer::No();
   return SafetyAnswer::Yes(
-      "a deletion would change it from the revision " + PodText(pod, kRevisionLabel) + " to " +
-      next + ", which may upgrade the store. Finish or undo the rollout of " + subject);
+      Format("a deletion would change it from the revision {} to {}, which may upgrade the store. "
+             "Finish or undo the rollout of {}",
+             PodText(pod, kRevisionLabel), next, subject));
 }
 
 /// The probe or gate by which the pod may wait for its peers; "" if it has none.
@@ -70,7 +74,7 @@ FaultRisk RiskOfOrder(const Json& pod, const Json& set, const std::string& error
       "with --cascade=orphan, which keeps its pods and volumes";
   risk.harm = probe.empty()
                   ? SafetyAnswer::CannotTell(order)
-                  : SafetyAnswer::Yes(order + ", and its " + probe + " may need a quorum");
+                  : SafetyAnswer::Yes(Format("{}, and its {} may need a quorum", order, probe));
   return risk;
 }
 
@@ -83,7 +87,7 @@ void AddRisksOfPod(const Machine& machine, std::vector<FaultRisk>* risks) {
     risks->push_back({"restart",
                       SafetyAnswer::CannotTell("its imagePullPolicy is Always"),
                       {"a restart gets the same image", "",
-                       "if the tag of " + image + " has moved, a restart upgrades the store",
+                       Format("if the tag of {} has moved, a restart upgrades the store", image),
                        "name the image by its digest"}});
   }
   const auto disposable = machine.running.value("disposable", std::vector<std::string>());
@@ -95,11 +99,11 @@ void AddRisksOfPod(const Machine& machine, std::vector<FaultRisk>* risks) {
                       {"the store's files are on its volumes", "",
                        "a deletion erases all other files", kRunAsStoreUser}});
   }
-  const std::string no_kill = WhyNoKill(machine.pod, name, disposable);
+  const std::string no_kill = CheckKillIsSafe(machine.pod, name, disposable).error_or("");
   // These are known before a container is added to the pod, which cannot be undone.
-  const std::string no_deletion = WhyNoDeletion(machine.pod, name, disposable);
-  if (PodPart(machine.running, "pod/needs/deletion") == true && !no_deletion.empty()) {
-    risks->push_back({kOfDeletions, SafetyAnswer::Yes(no_deletion), {}});
+  const Status deletion = CheckDeletionIsSafe(machine.pod, name, disposable);
+  if (PodPart(machine.running, "pod/needs/deletion") == true && !deletion) {
+    risks->push_back({kOfDeletions, SafetyAnswer::Yes(deletion.error()), {}});
   }
   if (PodPart(machine.running, "pod/needs/kill") == true && !no_kill.empty()) {
     risks->push_back({kOfKills, SafetyAnswer::Yes(no_kill), {}});
@@ -117,8 +121,8 @@ void AddRisksOfPod(const Machine& machine, std::vector<FaultRisk>* risks) {
 std::string UrlOfStatefulSet(const Json& pod) {
   for (const Json& owner : PodPart(pod, "metadata/ownerReferences")) {
     if (PodPart(owner, "controller") != true || PodText(owner, "kind") != "StatefulSet") continue;
-    return "/apis/" + PodText(owner, "apiVersion") + "/namespaces/" +
-           PodText(pod, "metadata/namespace") + "/statefulsets/" + PodText(owner, "name");
+    return Format("/apis/{}/namespaces/{}/statefulsets/{}", PodText(owner, "apiVersion"),
+                  PodText(pod, "metadata/namespace"), PodText(owner, "name"));
   }
   return "";
 }
@@ -162,10 +166,10 @@ std::vector<FaultRisk> RisksOfPods(const ClusterFile& file) {
       }
       risks.push_back(RiskOfSuccessor(machine.pod, set.text, set.error));
       if (!set.error.empty() && revision != set.revision) {
-        risks.back().harm = SafetyAnswer::Yes(
-            "the pods have different revisions, so a deletion may upgrade the store. Finish the "
-            "rollout, or " +
-            std::string(kMayReadSets));
+        risks.back().harm =
+            SafetyAnswer::Yes(Format("the pods have different revisions, so a deletion may upgrade "
+                                     "the store. Finish the rollout, or {}",
+                                     kMayReadSets));
       }
       risks.push_back(RiskOfOrder(machine.pod, TryParseJson(set.text), set.error));
     }

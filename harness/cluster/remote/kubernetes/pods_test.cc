@@ -94,17 +94,17 @@ TEST(Pods, TheNetworkOfANodeIsRefused) {
 
 TEST(Pods, FaultsThatWouldLoseDataAreRefused) {
   Json pod = SamplePod();
-  EXPECT_EQ(WhyNoKill(pod, "db", {}) + WhyNoDeletion(pod, "db", {}), "");
+  EXPECT_TRUE(CheckKillIsSafe(pod, "db", {}) && CheckDeletionIsSafe(pod, "db", {}));
   for (const char* kind : {"emptyDir", "hostPath", "ephemeral"}) {
     pod["spec"]["volumes"][0] = {{"name", "data"}, {kind, Json::object()}};
-    EXPECT_EQ(WhyNoKill(pod, "db", {}), "");
-    EXPECT_THAT(WhyNoDeletion(pod, "db", {}), HasSubstr(kind));
-    EXPECT_EQ(WhyNoDeletion(pod, "db", {"/data"}), "");
+    EXPECT_TRUE(CheckKillIsSafe(pod, "db", {}));
+    EXPECT_THAT(CheckDeletionIsSafe(pod, "db", {}).error_or(""), HasSubstr(kind));
+    EXPECT_TRUE(CheckDeletionIsSafe(pod, "db", {"/data"}));
   }
   pod["spec"]["containers"][0]["volumeMounts"].erase(0);
-  EXPECT_THAT(WhyNoKill(pod, "db", {}), HasSubstr("no volume"));
-  EXPECT_THAT(WhyNoDeletion(pod, "db", {}), HasSubstr("would be empty"));
-  EXPECT_EQ(WhyNoKill(pod, "db", {"/"}) + WhyNoDeletion(pod, "db", {"/"}), "");
+  EXPECT_THAT(CheckKillIsSafe(pod, "db", {}).error_or(""), HasSubstr("no volume"));
+  EXPECT_THAT(CheckDeletionIsSafe(pod, "db", {}).error_or(""), HasSubstr("would be empty"));
+  EXPECT_TRUE(CheckKillIsSafe(pod, "db", {"/"}) && CheckDeletionIsSafe(pod, "db", {"/"}));
 }
 
 TEST(Pods, TheStoresFilesDecideWhichVolumeHoldsTheData) {
@@ -176,11 +176,11 @@ TEST(Pods, APlainAgentRunsAsTheUserOfTheStoresContainer) {
 TEST(Pods, FaultsThatWouldNotHealAreRefused) {
   Json pod = SamplePod();
   pod["spec"]["restartPolicy"] = "Never";
-  EXPECT_THAT(WhyNoKill(pod, "db", {"/"}), HasSubstr("Never"));
+  EXPECT_THAT(CheckKillIsSafe(pod, "db", {"/"}).error_or(""), HasSubstr("Never"));
   pod["metadata"]["ownerReferences"][0]["kind"] = "ReplicaSet";
-  EXPECT_THAT(WhyNoDeletion(pod, "db", {"/"}), HasSubstr("ReplicaSet"));
+  EXPECT_THAT(CheckDeletionIsSafe(pod, "db", {"/"}).error_or(""), HasSubstr("ReplicaSet"));
   pod["metadata"].erase("ownerReferences");
-  EXPECT_THAT(WhyNoDeletion(pod, "db", {"/"}), HasSubstr("nothing owns it"));
+  EXPECT_THAT(CheckDeletionIsSafe(pod, "db", {"/"}).error_or(""), HasSubstr("nothing owns it"));
 }
 
 TEST(Pods, ABackOffIsNamed) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/base/format.h"
 #include "harness/cluster/remote/kubernetes/pod_machines.h"
 #include "harness/cluster/remote/kubernetes/pod_risks.h"
 #include "harness/cluster/remote/look/shared_namespaces.h"
@@ -14,7 +15,7 @@ std::string FaultRisk::Refusal() const {
   switch (harm.kind()) {
     case SafetyAnswer::Kind::kYes: return harm.why();
     case SafetyAnswer::Kind::kCannotTell:
-      return look_failed ? "Cleave cannot tell whether " + question.whether + ": " + harm.why()
+      return look_failed ? Format("Cleave cannot tell whether {}: {}", question.whether, harm.why())
                          : "";
     case SafetyAnswer::Kind::kNo: break;
   }

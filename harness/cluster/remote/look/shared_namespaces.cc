@@ -5,6 +5,8 @@
 #include <map>
 #include <sstream>
 
+#include "harness/base/format.h"
+#include "harness/base/split.h"
 #include "harness/base/words.h"
 #include "harness/cluster/remote/agent_command.h"
 #include "harness/run/faults/finish_within.h"
@@ -28,16 +30,15 @@ constexpr std::string_view kEngineMark = "container=";
 std::vector<std::string> MarkedLines(std::vector<std::string> engine,
                                      const std::vector<std::string>& words,
                                      const std::string& format, size_t* vanished) {
-  const std::string shown = "`" + Join(engine, " ") + " " + words.at(0) + "` ";
+  const std::string shown = Format("`{} {}` ", Join(engine, " "), words.at(0));
   engine.insert(engine.end(), {"container", words[0], "--format=container=" + format});
   engine.insert(engine.end(), words.begin() + 1, words.end());
   asio::io_context io;
   CommandResult result;
   RunUntilDone(io, KeepResult(RunCommand(UserCommand(engine), std::chrono::seconds(30)), &result));
   std::vector<std::string> marked;
-  std::istringstream lines(result.output);
   *vanished = 0;
-  for (std::string line; std::getline(lines, line);) {
+  for (const std::string& line : SplitLines(result.output)) {
     if (line.starts_with(kEngineMark)) marked.push_back(line.substr(kEngineMark.size()));
     if (line.contains("o such container")) ++*vanished;
   }
@@ -84,17 +85,18 @@ SafetyAnswer LendsNamespace(const Machine& machine, const std::vector<LiveContai
   std::vector<std::string> borrowers;
   for (const LiveContainer& other : containers) {
     for (const auto& [space, lender] : other.borrows) {
-      if (own->IsCalled(lender)) borrowers.push_back(other.name + " (" + space + ")");
+      if (own->IsCalled(lender)) borrowers.push_back(Format("{} ({})", other.name, space));
     }
   }
   if (borrowers.empty()) return SafetyAnswer::No();
-  const std::string fact = "other containers live in its namespaces: " + Join(borrowers);
+  const std::string fact = Format("other containers live in its namespaces: {}", Join(borrowers));
   if (!machine.running.contains("pid_1")) {
-    return SafetyAnswer::CannotTell(fact + ", and the container may end with the store");
+    return SafetyAnswer::CannotTell(Format("{}, and the container may end with the store", fact));
   }
-  return SafetyAnswer::Yes(fact +
-                           ". Its restart would cut them off for good. Stop them first, or let "
-                           "them and the store join a third container");
+  return SafetyAnswer::Yes(
+      Format("{}. Its restart would cut them off for good. Stop them first, or let them and the "
+             "store join a third container",
+             fact));
 }
 
 }  // namespace

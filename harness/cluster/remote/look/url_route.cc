@@ -25,11 +25,11 @@ RouteEnds EndsOfHost(const std::string& host, uint16_t port) {
 
 /// The route of the only machine for which `route_on` has one.
 template <class RouteOn>
-UrlRoute OnlyRoute(const RouteEnds& ends, const MachineSights& sights, RouteOn route_on) {
+UrlRoute OnlyRoute(const RouteEnds& ends, const MachineInspections& inspections, RouteOn route_on) {
   std::map<size_t, UrlRoute> routes;
-  for (size_t i = 0; i < sights.size(); ++i) {
+  for (size_t i = 0; i < inspections.size(); ++i) {
     for (const auto& end : ends) {
-      std::optional<UrlRoute> route = route_on(*sights[i], end.address().to_string());
+      std::optional<UrlRoute> route = route_on(*inspections[i], end.address().to_string());
       if (!route) continue;
       route->machine = i;
       routes.emplace(i, *route);
@@ -41,10 +41,10 @@ UrlRoute OnlyRoute(const RouteEnds& ends, const MachineSights& sights, RouteOn r
 /// The machine, its port, and the peer.
 using Arrivals = std::set<std::tuple<size_t, uint16_t, std::string>>;
 
-Arrivals ArrivalsOn(const MachineSights& sights) {
+Arrivals ArrivalsOn(const MachineInspections& inspections) {
   Arrivals arrivals;
-  for (size_t i = 0; i < sights.size(); ++i) {
-    const std::vector<ListedSocket> sockets = sights[i]->Sockets();
+  for (size_t i = 0; i < inspections.size(); ++i) {
+    const std::vector<ListedSocket> sockets = inspections[i]->Sockets();
     std::set<uint16_t> listening;
     for (const ListedSocket& socket : sockets) {
       if (socket.listens) listening.insert(socket.port);
@@ -64,13 +64,13 @@ Arrivals ArrivalsExcept(const Arrivals& all, const Arrivals& known) {
 }
 
 /// What arrives when a connection to `ends` is opened, and leaves when it is closed.
-Arrivals NewArrivals(const RouteEnds& ends, const MachineSights& sights) {
+Arrivals NewArrivals(const RouteEnds& ends, const MachineInspections& inspections) {
   constexpr int kMostLooks = 5;  // A forward needs some round trips to reach its far end.
-  const auto look_after = [&sights](int look) {
+  const auto look_after = [&inspections](int look) {
     std::this_thread::sleep_for(std::chrono::milliseconds(25 << look));
-    return ArrivalsOn(sights);
+    return ArrivalsOn(inspections);
   };
-  const Arrivals before = ArrivalsOn(sights);
+  const Arrivals before = ArrivalsOn(inspections);
   asio::io_context io;
   asio::ip::tcp::socket socket(io);
   bool connected = false;
@@ -90,12 +90,12 @@ Arrivals NewArrivals(const RouteEnds& ends, const MachineSights& sights) {
 }
 
 /// Other clients connect too, so only what happens in every round counts.
-UrlRoute TraceRoute(const RouteEnds& ends, const MachineSights& sights) {
+UrlRoute TraceRoute(const RouteEnds& ends, const MachineInspections& inspections) {
   constexpr size_t kRounds = 3;
   std::map<size_t, std::set<size_t>> rounds_of_machine;
   std::map<uint16_t, std::set<size_t>> rounds_of_port;
   for (size_t round = 0; round < kRounds; ++round) {
-    const Arrivals fresh = NewArrivals(ends, sights);
+    const Arrivals fresh = NewArrivals(ends, inspections);
     if (fresh.empty()) return {};
     for (const auto& [machine, port, peer] : fresh) {
       rounds_of_machine[machine].insert(round);
@@ -113,30 +113,30 @@ UrlRoute TraceRoute(const RouteEnds& ends, const MachineSights& sights) {
 
 }  // namespace
 
-UrlRoute RouteTo(const std::string& host, uint16_t port, const MachineSights& sights) {
+UrlRoute RouteTo(const std::string& host, uint16_t port, const MachineInspections& inspections) {
   using Found = std::optional<UrlRoute>;
   const RouteEnds ends = EndsOfHost(host, port);
   const auto direct = [port](bool right, const std::string& address) {
     const std::vector<uint16_t> ports(port == 0 ? 0 : 1, port);
     return right ? Found(UrlRoute{.address = address, .ports = ports}) : Found();
   };
-  const auto declared = [&](const MachineSight& sight, const std::string& address) {
-    return direct(sight.machine().address == address, address);
+  const auto declared = [&](const MachineInspection& inspection, const std::string& address) {
+    return direct(inspection.machine().address == address, address);
   };
-  const auto own = [&](const MachineSight& sight, const std::string& address) {
-    return direct(std::ranges::contains(sight.addresses, address), address);
+  const auto own = [&](const MachineInspection& inspection, const std::string& address) {
+    return direct(std::ranges::contains(inspection.addresses, address), address);
   };
-  const auto published = [port](const MachineSight& sight, const std::string& address) {
-    for (const PublishedPort& each : sight.published) {
+  const auto published = [port](const MachineInspection& inspection, const std::string& address) {
+    for (const PublishedPort& each : inspection.published) {
       if (each.outer != port || (!each.address.empty() && each.address != address)) continue;
       return Found(UrlRoute{.ports = {each.inner}});
     }
     return Found();
   };
-  UrlRoute route = OnlyRoute(ends, sights, declared);
-  if (!route.machine) route = OnlyRoute(ends, sights, own);
-  if (!route.machine) route = OnlyRoute(ends, sights, published);
-  return route.machine || port == 0 ? route : TraceRoute(ends, sights);
+  UrlRoute route = OnlyRoute(ends, inspections, declared);
+  if (!route.machine) route = OnlyRoute(ends, inspections, own);
+  if (!route.machine) route = OnlyRoute(ends, inspections, published);
+  return route.machine || port == 0 ? route : TraceRoute(ends, inspections);
 }
 
 }  // namespace cleave

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/cluster/remote/look/machine_sight.h"
+#include "harness/cluster/remote/look/machine_inspection.h"
 
 namespace cleave {
 
@@ -18,6 +18,6 @@ struct UrlRoute {
 
 /// May open three connections to the host, one after the other, and sends nothing on them.
 /// `port` 0: only addresses are compared.
-UrlRoute RouteTo(const std::string& host, uint16_t port, const MachineSights& sights);
+UrlRoute RouteTo(const std::string& host, uint16_t port, const MachineInspections& inspections);
 
 }  // namespace cleave

@@ -6,6 +6,7 @@
 #include "checkers/final_reads.h"
 #include "checkers/shapes/forms.h"
 #include "checkers/shapes/unread.h"
+#include "harness/base/format.h"
 #include "harness/history/checks.h"
 #include "harness/verdict/guess/guess_model.h"
 #include "workloads/registry.h"
@@ -58,7 +59,7 @@ std::vector<std::string> CheckNotes(const std::string& model, const RecordedRun&
   const std::string checker = FindChecker(judges.checkers.front())->name;
   const CheckInfo info = CheckNamed(checker);
   if (model.empty() && (!run.test || FindWorkload(run.test->options.workload) == nullptr)) {
-    notes.push_back("guessed --model " + checker);
+    notes.push_back(Format("guessed --model {}", checker));
   }
   if (!model.empty() && (verdict == Verdict::kUnknown || info.Has(CheckInfo::kIgnoresLoss))) {
     const std::string guess = GuessModel(run.history);
@@ -66,13 +67,12 @@ std::vector<std::string> CheckNotes(const std::string& model, const RecordedRun&
       notes.emplace_back("it has a drain, but only --model total-queue looks for lost elements");
     } else if (!guess.empty() && FindChecker(guess) != FindChecker(model) &&
                FindUnread(guess, run.history).why.empty()) {
-      notes.push_back("its functions suggest --model " + guess);
+      notes.push_back(Format("its functions suggest --model {}", guess));
     }
   }
   if (verdict == Verdict::kInvalid && info.HasEventualTwin() && !info.Has(CheckInfo::kRegisters) &&
       judges.promise.empty() && MarksFinalReads(run.history)) {
-    notes.push_back("if all but its final reads may lag, give --model " +
-                    std::string(info.eventual));
+    notes.push_back(Format("if all but its final reads may lag, give --model {}", info.eventual));
   } else if (verdict == Verdict::kInvalid && !run.test && judges.promise.empty()) {
     for (const LenientTool& tool : kLenientTools) {
       if (tool.Allows(judgement.results.front())) notes.emplace_back(tool.note);

@@ -3,6 +3,7 @@
 
 #include "checkers/certain_anomalies.h"
 #include "checkers/initial_value.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/history/records/record_roles.h"
 #include "harness/verdict/run_checks.h"
@@ -14,7 +15,7 @@ std::pair<std::string, std::string> SidesOf(const std::string& option, const std
                                             const char* example) {
   const size_t at = word.find('=');
   if (at == 0 || at == word.npos || at + 1 == word.size()) {
-    throw CLI::ValidationError(option, "'" + word + "' is not a pair like " + example);
+    throw CLI::ValidationError(option, Format("'{}' is not a pair like {}", word, example));
   }
   return {word.substr(0, at), word.substr(at + 1)};
 }
@@ -88,10 +89,10 @@ void AddRecordOptions(CLI::App* command, RecordNames* names) {
     names->omitted = word == "zero" ? kZero : word == "ok" ? kOk : kUnknown;
   };
   command
-      ->add_option_function<Words>("--columns", columns,
-                                   "CSV and JSON records: the columns that have unusual names; "
-                                   "the roles are " +
-                                       CLI::detail::join(RecordRoleNames(), ", "))
+      ->add_option_function<Words>(
+          "--columns", columns,
+          Format("CSV and JSON records: the columns that have unusual names; the roles are {}",
+                 CLI::detail::join(RecordRoleNames(), ", ")))
       ->type_name("ROLE=NAME")
       ->delimiter(',')
       ->allow_extra_args(false);
@@ -103,10 +104,11 @@ void AddRecordOptions(CLI::App* command, RecordNames* names) {
       ->delimiter(',')
       ->allow_extra_args(false);
   command
-      ->add_option_function<Words>("--outcomes", outcomes,
-                                   "CSV and JSON records: what an error, a status or a result "
-                                   "means, as in NoSuchKey=absent; the meanings are " +
-                                       CLI::detail::join(meanings, ", "))
+      ->add_option_function<Words>(
+          "--outcomes", outcomes,
+          Format("CSV and JSON records: what an error, a status or a result means, as in "
+                 "NoSuchKey=absent; the meanings are {}",
+                 CLI::detail::join(meanings, ", ")))
       ->type_name("WORD=MEANING")
       ->delimiter(',')
       ->allow_extra_args(false);

@@ -11,6 +11,7 @@
 #include "checkers/shapes/forms.h"
 #include "checkers/shapes/signatures.h"
 #include "checkers/stronger_proof.h"
+#include "harness/base/format.h"
 #include "harness/base/visible_text.h"
 #include "harness/history/checks.h"
 #include "harness/history/records/record_roles.h"
@@ -35,7 +36,7 @@ bool HasPart(const ValueTable& values, ValueId whole, ValueId part) {
 
 /// `words` has each word between blanks.
 bool IsOneOf(const std::string& name, std::string_view words) {
-  return words.contains(" " + PlainName(name) + " ");
+  return words.contains(Format(" {} ", PlainName(name)));
 }
 
 class UnusedInputFinder {
@@ -74,9 +75,9 @@ class UnusedInputFinder {
   /// `where` is the model or the kind of file. `matters`: the option could change the verdict.
   void Idle(const std::string& option, const std::string& where, bool matters = false,
             const std::string& advice = "leave it out") {
-    const std::string note = option + " has no effect on " + where;
+    const std::string note = Format("{} has no effect on {}", option, where);
     found_.notes.push_back(note);
-    if (matters) Doubt(note + ", and could have changed the verdict: " + advice);
+    if (matters) Doubt(Format("{}, and could have changed the verdict: {}", note, advice));
   }
 
   Verdict VerdictWith(std::string_view checker, CheckOptions options) const {
@@ -89,7 +90,7 @@ class UnusedInputFinder {
 
   void OptionsOfModels() {
     const CheckOptions &options = given_.options, usual;
-    const std::string model = "the model " + (own_ ? judges_.own->name() : checker_);
+    const std::string model = Format("the model {}", own_ ? judges_.own->name() : checker_);
     // The reader of records needs --initial 0 also for a user's model.
     const Json initial = ParseJson(options.initial);
     if (!initial.is_null() && !TakesInitial(checker_, options.initial) &&
@@ -169,8 +170,10 @@ class UnusedInputFinder {
       return std::ranges::contains(one.functions, function);
     };
     if (!own_ && std::ranges::none_of(SignaturesOf(checker_), has)) return;
-    Doubt("the events of " + VisibleText(function) +
-          " have no invocations, and could change the verdict: add those, or remove the events");
+    Doubt(
+        Format("the events of {} have no invocations, and could change the verdict: add those, or "
+               "remove the events",
+               VisibleText(function)));
   }
 
   void OptionsOfFormats() {
@@ -178,7 +181,7 @@ class UnusedInputFinder {
     if (history_.has_origins()) {
       if (read.spelling.field.empty()) return;
       return Idle("--value-field", "records", true,
-                  "give --columns output=" + read.spelling.field + " instead");
+                  Format("give --columns output={} instead", read.spelling.field));
     }
     if (read.independent && (run_.test || !history_.real_time())) {
       Idle("--independent", "a history that names its keys");
@@ -215,8 +218,10 @@ class UnusedInputFinder {
   }
 
   void DoubtField(const FieldBeside& field, const std::string& option) {
-    Doubt("the field \"" + field.name + "\" was left out, and could change the verdict: give " +
-          option + ", or --columns ignore=" + field.name);
+    Doubt(
+        Format("the field \"{}\" was left out, and could change the verdict: give {}, or --columns "
+               "ignore={}",
+               field.name, option, field.name));
   }
 
   /// A field of any name is suspect if the anomalies vanish when it is the initial value.
@@ -237,7 +242,7 @@ class UnusedInputFinder {
     }
     if (!takes || !(named || Has(CheckInfo::kInitialCount) || IsCited(field.value))) return;
     if (VerdictWith(checker_, options) == result_.verdict) return;
-    DoubtField(field, "--initial '" + values_.ToShortText(field.value) + "'");
+    DoubtField(field, Format("--initial '{}'", values_.ToShortText(field.value)));
   }
 
   /// A field may be named like an option of the model that was not given.
@@ -250,11 +255,11 @@ class UnusedInputFinder {
         (Has(CheckInfo::kLocks) || Has(CheckInfo::kPermits))) {
       checker = "semaphore";
       options.permits = static_cast<uint32_t>(std::min<int64_t>(number, UINT32_MAX));
-      option = "--model semaphore --permits " + value;
+      option = Format("--model semaphore --permits {}", value);
     } else if (IsOneOf(field.name, " total totalamount banktotal ") && number >= 0 &&
                !options.bank_total && Has(CheckInfo::kBalances)) {
       options.bank_total = number;
-      option = "--bank-total " + value;
+      option = Format("--bank-total {}", value);
     } else if (IsOneOf(field.name, " negativebalances allownegativebalances ") && value == "true" &&
                Has(CheckInfo::kBalances)) {
       options.negative_balances = true;
@@ -275,11 +280,11 @@ class UnusedInputFinder {
       CheckOptions options = judges_.options;
       options.consistency_models = promised.levels;
       if (promised.checker.empty() || VerdictWith(promised.checker, options) != result_.verdict) {
-        DoubtField(field, "--consistency " + word);
+        DoubtField(field, Format("--consistency {}", word));
       }
     } else if (FindChecker(word) != nullptr && !given_.has_model &&
                VerdictWith(word, judges_.options) != result_.verdict) {
-      DoubtField(field, "--model " + word);
+      DoubtField(field, Format("--model {}", word));
     }
   }
 

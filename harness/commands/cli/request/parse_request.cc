@@ -1,4 +1,5 @@
 // Gives the table of options to CLI11, which is the only parser of a test's words.
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/commands/cli/target_arguments.h"
 #include "harness/commands/cli/target_help.h"
@@ -49,7 +50,7 @@ class TestWordParser : public CLI::App {
 
  private:
   void Refuse(const std::string& word) const {
-    if (!word.starts_with("-")) throw UsageError("unexpected argument '" + word + "'");
+    if (!word.starts_with("-")) throw UsageError(Format("unexpected argument '{}'", word));
     throw UsageError(UnknownOption(*this, word));
   }
 
@@ -128,7 +129,7 @@ TestRequest ParseTestChanges(const std::vector<std::string>& words) {
   for (size_t i = 0; i < words.size(); ++i) {
     const bool spaced = i + 1 < words.size() && words[i + 1].empty();
     const auto row = std::ranges::find_if(TestOptionsWithTargets(), [&](const TestOption& one) {
-      return words[i] == "--" + one.name + (spaced ? "" : "=");
+      return words[i] == Format("--{}{}", one.name, spaced ? "" : "=");
     });
     if (row == TestOptionsWithTargets().end()) {
       rest.push_back(words[i]);
@@ -140,7 +141,7 @@ TestRequest ParseTestChanges(const std::vector<std::string>& words) {
   TestRequest changes = ParseTestWords(rest);
   const auto names_target = [](const std::string& word) { return word.starts_with("--target"); };
   if (changes.Has(&TestOptions::target) && std::ranges::none_of(rest, names_target)) {
-    throw UsageError("unexpected argument '" + changes.options().target + "'");
+    throw UsageError(Format("unexpected argument '{}'", changes.options().target));
   }
   for (const GivenOption& given : emptied.given()) changes.Add(*given.option, "");
   return changes;

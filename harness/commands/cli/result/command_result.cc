@@ -3,7 +3,9 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
+#include "harness/base/status.h"
 #include "harness/cluster/processes/private_namespaces.h"
 #include "harness/commands/suite/run_files.h"
 #include "harness/record/request/run_place.h"
@@ -22,16 +24,17 @@ bool MaySkipFor(const Plan& plan, const std::string& part) {
          (part == StoreMissing::kProgram && !IsTargetFile(plan.options.target));
 }
 
-/// What this machine lacks; "": nothing.
-std::string WhyUnsupported(const Plan& plan, const RunAttempt& run) {
-  if (!IsLocal(plan.options)) return "";
+/// The error says what this machine lacks.
+Status CheckMachineSupports(const Plan& plan, const RunAttempt& run) {
+  if (!IsLocal(plan.options)) return {};
   try {
     EnterPrivateNamespaces([] { return 0; });
     RequireMachine(plan);
   } catch (const std::runtime_error& lack) {
-    return lack.what();
+    return std::unexpected(lack.what());
   }
-  return MaySkipFor(plan, run.missing) ? run.reason : "";
+  if (MaySkipFor(plan, run.missing)) return std::unexpected(run.reason);
+  return {};
 }
 
 /// Adds what qualifies the verdict.
@@ -53,7 +56,7 @@ void AddQualifications(const CommandEnd& end, Json* result) {
   // Test runners show the message to whoever reads their output.
   for (const std::string& line :
        WordsOfMissing(MissingFaultsFromJson(At(At(*result, "left_out"), "impossible")))) {
-    (*result)["message"] = TextAt(*result, "message") + "\n  " + line;
+    (*result)["message"] = Format("{}\n  {}", TextAt(*result, "message"), line);
   }
   (*result)["warnings"] = std::move(warnings);
   const Json& failovers = FailoverData(end.results);
@@ -120,8 +123,8 @@ CommandEnd EndOfRun(const PlanOutcome& outcome) {
 Json ResultOfCommand(const CommandEnd& end, const Plan* plan) {
   const std::string status = StatusOfEnd(end);
   if (status == "error" && plan != nullptr) {
-    const std::string lack = WhyUnsupported(*plan, end.seen);
-    if (!lack.empty()) return ResultWith("unsupported", lack);
+    const Status supported = CheckMachineSupports(*plan, end.seen);
+    if (!supported) return ResultWith("unsupported", supported.error());
   }
   Json result = ResultWith(status, "");
   std::string message = status;
@@ -132,18 +135,18 @@ Json ResultOfCommand(const CommandEnd& end, const Plan* plan) {
   for (const SeenAnomaly& seen : end.seen.anomalies) {
     result["anomalies"].push_back(
         Json{{"name", seen.name}, {"kind", seen.kind}, {"explanation", seen.sentence}});
-    message += "\n  " + seen.name + ": " + seen.sentence;
+    message += Format("\n  {}: {}", seen.name, seen.sentence);
   }
   const RunSummary summary = end.results.summary.value_or(RunSummary());
   if (!summary.known.empty()) result["known"] = ToJson(summary)["known"];
   for (const KnownCause& one : summary.known) {
-    message += "\n  " + one.Words() + " " + one.link;
+    message += Format("\n  {} {}", one.Words(), one.link);
   }
   std::error_code missing;
   if (exists(end.directory, missing)) result["directory"] = absolute(end.directory).string();
   if (exists(end.report, missing)) {
     result["report"] = absolute(end.report).string();
-    message += "\n  report: " + absolute(end.report).string();
+    message += Format("\n  report: {}", absolute(end.report).string());
   }
   result["message"] = message;
   AddQualifications(end, &result);

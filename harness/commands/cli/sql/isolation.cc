@@ -6,6 +6,7 @@
 #include <span>
 #include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/write_file.h"
 #include "harness/commands/cli/commands.h"
@@ -84,7 +85,7 @@ predicates::Script ScriptOfProbe(const char* steps, const char* level) {
   Json json = {{"isolation", level}, {"cells", 0}, {"cell", 0}};
   json["rows"] = predicates::SqlTable{.cells = 1}.FirstRows(0);
   int turn = 0;
-  for (const Json& step : ParseJson(std::string("[") + steps + "]")) {
+  for (const Json& step : ParseJson(Format("[{}]", steps))) {
     Json& transaction = json["transactions"][step[0].get<size_t>() - 1];
     transaction["do"].push_back(step[1]);
     transaction["turns"].push_back(turn++);
@@ -99,15 +100,17 @@ std::string IsolationCell(std::span<const ScriptResult> results) {
 }
 
 std::string HtmlOfPlay(const PlayedScript& played) {
-  const std::string sql = "<pre tabindex=\"0\">" + Escape(played.sql) + "</pre>";
+  const std::string sql = Format("<pre tabindex=\"0\">{}</pre>", Escape(played.sql));
   if (played.anomaly) {
-    return "<p class=\"happened\">" + Escape(WhatHappened(played.anomaly->explanation)) + "</p>" +
-           DependencyGraph(played.anomaly->detail) + sql;
+    return Format("<p class=\"happened\">{}</p>{}{}",
+                  Escape(WhatHappened(played.anomaly->explanation)),
+                  DependencyGraph(played.anomaly->detail), sql);
   }
   if (!played.finished) {
-    return "<p class=\"note\">The script did not run to its end, or not in its order.</p>" + sql;
+    return Format("<p class=\"note\">The script did not run to its end, or not in its order.</p>{}",
+                  sql);
   }
-  return "<p class=\"quiet\">The server prevented it.</p>" + sql;
+  return Format("<p class=\"quiet\">The server prevented it.</p>{}", sql);
 }
 
 /// Prints the table, and writes the page. Returns whether every cell is known.
@@ -131,31 +134,31 @@ bool ShowIsolation(const ScriptRun& run, const std::string& title,
   for (const char* level : kSqlLevels) {
     text << "\n" << std::setw(kLevelWidth) << level;
     Row& row = rows.emplace_back(1, level);
-    sections += std::string("<section><h2>At ") + level + "</h2>";
+    sections += Format("<section><h2>At {}</h2>", level);
     for (const IsolationProbe& probe : kIsolationProbes) {
       const auto results = rest.first(probe.with_writes == nullptr ? 1 : 2);
       rest = rest.subspan(results.size());
       const std::string cell = IsolationCell(results);
-      const std::string id = probe.anomaly + ("-" + std::to_string(rows.size()));
+      const std::string id = probe.anomaly + (Format("-{}", rows.size()));
       known = known && cell != "?";
       text << std::setw(&probe + 1 == std::end(kIsolationProbes) ? 0 : width(probe)) << cell;
       const char* style = cell == "-" ? "valid" : cell == "seen" ? "invalid" : "unknown";
-      row.push_back("<a href=\"#" + id + "\">" + Span(std::string("badge ") + style, cell) +
-                    "</a>");
-      sections += "<article class=\"anomaly\" id=\"" + id + "\"><h4>" + probe.anomaly + " (" +
-                  probe.meaning + ")</h4>" + HtmlOfPlay(results[0].shown);
-      if (results.size() > 1) sections += "<h4>With a write</h4>" + HtmlOfPlay(results[1].shown);
+      row.push_back(Format("<a href=\"#{}\">{}</a>", id, Span(Format("badge {}", style), cell)));
+      sections += Format("<article class=\"anomaly\" id=\"{}\"><h4>{} ({})</h4>{}", id,
+                         probe.anomaly, probe.meaning, HtmlOfPlay(results[0].shown));
+      if (results.size() > 1)
+        sections += Format("<h4>With a write</h4>{}", HtmlOfPlay(results[1].shown));
       sections += "</article>";
     }
     sections += "</section>";
   }
   std::cout << text.str() << "\n\n" << kIsolationLegend << std::endl;
   if (!known) std::cout << kWhyUnknownCells << std::endl;
-  const std::string top = "<section><h2>" + Escape(title) + "</h2>" +
-                          Table(header, rows, "Each cell leads to its statements and results") +
-                          "<p class=\"explanation\">" + kIsolationLegend +
-                          "</p><h4>Each script begins with this table</h4><pre tabindex=\"0\">" +
-                          Escape(run.results[0].shown.schema) + "</pre></section>";
+  const std::string top = Format(
+      "<section><h2>{}</h2>{}<p class=\"explanation\">{}</p><h4>Each script begins with this "
+      "table</h4><pre tabindex=\"0\">{}</pre></section>",
+      Escape(title), Table(header, rows, "Each cell leads to its statements and results"),
+      kIsolationLegend, Escape(run.results[0].shown.schema));
   ReplaceFile(page, RenderFrame({title, "", top + sections, "Written by cleave isolation."}));
   std::cout << "evidence: " << page.string() << std::endl;
   return known;
@@ -164,7 +167,8 @@ bool ShowIsolation(const ScriptRun& run, const std::string& title,
 int ProbeIsolation(const TestRequest& request) {
   const auto target = RequireTarget(request.options().target);
   if (!Offers(*target, MakeSql({}))) {
-    throw UsageError(target->name + " is no SQL database: name postgres, mariadb, mysql or galera");
+    throw UsageError(
+        Format("{} is no SQL database: name postgres, mariadb, mysql or galera", target->name));
   }
   std::vector<predicates::Script> scripts;
   std::vector<std::string> levels;

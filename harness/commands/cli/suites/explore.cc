@@ -2,6 +2,7 @@
 #include <fstream>
 
 #include "harness/base/duration.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/text.h"
 #include "harness/base/user_text.h"
@@ -51,7 +52,7 @@ int Explore(const ExploreArguments& arguments) {
   if (test.explore == 0) throw UsageError("--budget must be more than 0");
   test.first_only = arguments.first;
   for (const std::string& pattern : KnownPatterns(arguments.known)) {
-    test.expectation.known.push_back({{pattern}, "--known " + pattern});
+    test.expectation.known.push_back({{pattern}, Format("--known {}", pattern)});
   }
   suite.name = "explore-" + test.name;
   CheckSuiteRows(&suite);

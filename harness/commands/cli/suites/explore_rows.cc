@@ -3,6 +3,7 @@
 
 #include "harness/base/consent.h"
 #include "harness/base/duration.h"
+#include "harness/base/format.h"
 #include "harness/base/piped.h"
 #include "harness/base/scoped_fd.h"
 #include "harness/base/suggest.h"
@@ -35,8 +36,8 @@ ExploreSetup SetupOfRow(const SuiteTest& test, const Suite& suite,
   setup.has_known_failures = test.expectation.LooksBeyondAnomalies();
   // Other options may make another store of it.
   const uint64_t hash = Random::For(0, suite.redact(Join(test.written, " "))).Below(1'000'000'000);
-  setup.memory = store / "explore" /
-                 (FolderName(suite.redact(test.name)) + "-" + std::to_string(hash) + ".json");
+  setup.memory =
+      store / "explore" / (Format("{}-{}.json", FolderName(suite.redact(test.name)), hash));
   return setup;
 }
 
@@ -45,12 +46,14 @@ std::map<std::string, std::string> AskMachines(const Plan& plan) {
   const TestOptions& options = plan.options;
   asio::io_context io(1);
   std::unique_ptr<RemoteCluster> cluster;
-  if (OnMachines(options)) cluster = ConnectFor(io, MachinesOfPlan(plan), options.nemesis);
+  if (OnMachines(options))
+    cluster = ConnectFor(io, MachinesOfPlan(plan), ResolveFaults(options.nemesis));
   std::map<std::string, std::string> impossible;
   for (const std::string& name : options.nemesis) {
     const FaultInfo& fault = *FindFault(name);
     const auto ask = [&](const FaultInfo& row, const std::string& word) {
-      const std::string why = cluster ? WhyImpossibleOn(*cluster, row) : WhyImpossible(row);
+      const std::string why =
+          cluster ? CheckPossibleOn(*cluster, row).error_or("") : WhyImpossible(row);
       if (!why.empty()) impossible[word] = cluster ? why : LackOfMachine(why);
       return why.empty();
     };

@@ -5,8 +5,8 @@
 #include <iostream>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
-#include "harness/base/words.h"
 #include "harness/base/write_file.h"
 #include "harness/commands/suite/history_folder.h"
 #include "harness/commands/suite/night_directory.h"
@@ -67,7 +67,8 @@ size_t WriteTrend(const std::vector<std::string>& directories, const fs::path& p
       continue;
     }
     if (night.shards > 1)
-      throw UsageError(directory + " is one shard of a suite run: see `cleave suite merge`");
+      throw UsageError(
+          Format("{} is one shard of a suite run: see `cleave suite merge`", directory));
     if (!seen.insert(night.suite + night.started + night.seed).second) continue;
     runs += night.runs.size();
     const fs::path link = fs::relative(directory, fs::absolute(page).parent_path()) / "index.html";

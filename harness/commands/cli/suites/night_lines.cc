@@ -6,6 +6,7 @@
 #include <iostream>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/commands/cli/suites/night_history.h"
 #include "harness/commands/suite/classify.h"
@@ -27,11 +28,12 @@ std::string NightEnding(const NightDigest& digest, const fs::path& directory) {
   const auto is_finding = [](const RunGroup& group) { return !group.finding.runs.empty(); };
   std::string text = NightText(digest, isatty(STDOUT_FILENO) != 0);
   if (IsSearch(*digest.night) && std::ranges::any_of(digest.groups, is_finding)) {
-    text += "  to accept all findings: --known " + CommandLine({directory / kIdsFile}) + "\n";
+    text += Format("  to accept all findings: --known {}\n", CommandLine({directory / kIdsFile}));
     const std::string compare = CommandLine({"cleave", "replay", directory, "--compare"});
-    if (isatty(STDOUT_FILENO) != 0) text += "  to confirm a fix of the worst: " + compare + "\n";
+    if (isatty(STDOUT_FILENO) != 0)
+      text += Format("  to confirm a fix of the worst: {}\n", compare);
   }
-  return text + "  page: " + (directory / "index.html").string() + "\n";
+  return Format("{}  page: {}\n", text, (directory / "index.html").string());
 }
 
 void PrintEndOfSearch(const NightDigest& digest, const fs::path& directory) {
@@ -56,13 +58,13 @@ void PrintEndOfSearch(const NightDigest& digest, const fs::path& directory) {
 
 std::string SuiteResultLine(const NightRun& run) {
   if (!run.explored.shrunk.is_null())
-    return Printable("shrinking: " + TextAt(run.explored.shrunk, "summary")) + "\n";
+    return Printable(Format("shrinking: {}", TextAt(run.explored.shrunk, "summary"))) + "\n";
   const std::string trial = TrialInBrief(run.explored);
-  return Printable(std::string(StatusName(run.status)) + ": " + run.test +
-                   (trial.empty() ? "" : " (" + trial + ")") + ", seed " +
-                   std::to_string(run.seed) + (run.alone ? ", repeated alone" : "") + ", " +
-                   ShortTime(1000 * run.alone.value_or(run.first).seconds) +
-                   (run.causes.empty() ? "" : ": " + run.causes[0])) +
+  return Printable(Format("{}: {}{}, seed {}{}, {}{}", StatusName(run.status), run.test,
+                          trial.empty() ? "" : Format(" ({})", trial), run.seed,
+                          run.alone ? ", repeated alone" : "",
+                          ShortTime(1000 * run.alone.value_or(run.first).seconds),
+                          run.causes.empty() ? "" : ": " + run.causes[0])) +
          "\n";
 }
 
@@ -75,25 +77,25 @@ std::string NewFindingLines(const Night& night, const NightRun& run, const fs::p
   }
   std::string lines;
   for (const SearchFinding& finding : FindingsOfSearch(runs)) {
-    const Sighting& first = finding.sightings[0];
+    const Occurrence& first = finding.occurrences[0];
     if (first.run->seed != run.seed || first.run->test != run.test) continue;
     // The end of the night tells the finding, and a screen still has this line then.
     if (PrintsToScreen()) {
-      lines += "found " + first.anomaly->kind + ": " +
-               ShortPath(directory / first.Link()).string() + "\n";
+      lines += Format("found {}: {}\n", first.anomaly->kind,
+                      ShortPath(directory / first.Link()).string());
       continue;
     }
     const std::string calm = IsSearch(night) ? CalmFailureWords(finding) : "";
-    if (!calm.empty()) lines += "  " + calm + "\n";
-    lines += "  finding: " + first.anomaly->kind + ": " + SentenceOf(*first.anomaly) + "\n";
-    lines += "  report: " + (directory / first.Link()).string() + "\n";
+    if (!calm.empty()) lines += Format("  {}\n", calm);
+    lines += Format("  finding: {}: {}\n", first.anomaly->kind, SentenceOf(*first.anomaly));
+    lines += Format("  report: {}\n", (directory / first.Link()).string());
   }
   return Printable(lines);
 }
 
 void PrintEndOfNight(const NightDigest& digest, const fs::path& directory,
                      const SuiteArguments& arguments) {
-  const auto next_command = [&directory](const Sighting& one) {
+  const auto next_command = [&directory](const Occurrence& one) {
     const bool shrunk = one.run->explored.shrunk.contains("command");
     const fs::path run = ShortPath(directory) / one.run->first.directory;
     if (shrunk) return CommandLine({CleaveAsCalled(), "replay", run, "--compare"});

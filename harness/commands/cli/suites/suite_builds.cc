@@ -5,8 +5,10 @@
 #include <sstream>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/git.h"
 #include "harness/base/json_at.h"
+#include "harness/base/split.h"
 #include "harness/cluster/processes/relay_signals.h"
 #include "harness/commands/cli/suites/suite_rows.h"
 #include "harness/commands/suite/results/repository_page.h"
@@ -24,9 +26,8 @@ namespace fs = std::filesystem;
 
 /// See PageOfCommits. The remote is "origin", or else the first one.
 std::string PageOfCheckout(const Checkout& checkout) {
-  std::istringstream names(GitOutput(checkout.top, {"remote"}));
   std::string remote;
-  for (std::string name; std::getline(names, name);) {
+  for (const std::string& name : SplitLines(GitOutput(checkout.top, {"remote"}))) {
     if (remote.empty() || name == "origin") remote = name;
   }
   if (remote.empty()) return "";
@@ -82,7 +83,7 @@ std::string ChangeOfTestFiles(const Json& test, const fs::path& night) {
       if (LiesIn(file.key(), night.native())) continue;
       const std::string hash = Sha256OfFile(file.key());
       if (!hash.empty() && !hash.starts_with(TextAt(files, file.key())))
-        return file.key() + " has changed";
+        return Format("{} has changed", file.key());
     }
   }
   return "";
@@ -171,7 +172,7 @@ std::string SuiteBuilds::ChangeSince(const fs::path& directory, const Night& sto
   };
   for (size_t i = 0; i < stored.tests.size() && !compared.empty(); ++i) {
     if (options(stored.tests[i]) == options(planned.tests.at(i))) continue;
-    return "the test '" + stored.tests[i].name + "' has other paths";
+    return Format("the test '{}' has other paths", stored.tests[i].name);
   }
   return "";
 }

@@ -8,6 +8,7 @@
 #include <iostream>
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/base/screen_size.h"
 #include "harness/base/visible_text.h"
 #include "harness/base/words.h"
@@ -27,9 +28,8 @@ void ReplaceProgressLine(const std::string& line) {
 
 std::string RoughTime(double seconds) {
   const int64_t minutes = std::lround(seconds / 60);
-  if (seconds < 100) return std::to_string(std::lround(seconds)) + " s";
-  return (minutes < 60 ? "" : std::to_string(minutes / 60) + " h ") + std::to_string(minutes % 60) +
-         " min";
+  if (seconds < 100) return Format("{} s", std::lround(seconds));
+  return Format("{}{} min", minutes < 60 ? "" : Format("{} h ", minutes / 60), minutes % 60);
 }
 
 /// "2 runs of etcd, 1 run of raft"
@@ -56,20 +56,20 @@ SuiteConsole::SuiteConsole(bool quiet, NightOptions* options)
 }
 
 void SuiteConsole::Show(const NightProgress& progress) {
-  const std::string count = Grouped(progress.finished) +
-                            (progress.planned > 0 ? " of " + Grouped(progress.planned) : "") +
-                            " done";
+  const std::string count =
+      Format("{}{} done", Grouped(progress.finished),
+             progress.planned > 0 ? Format(" of {}", Grouped(progress.planned)) : "");
   std::vector<std::string> names = progress.running;
   for (size_t i = 0; terminal_ && i < progress.trials.size(); ++i) {
-    if (!progress.trials[i].empty()) names[i] += " (" + progress.trials[i] + ")";
+    if (!progress.trials[i].empty()) names[i] += Format(" ({})", progress.trials[i]);
   }
   const bool waits = !progress.awaited.empty() && !Interrupted();
   const std::string running =
-      waits ? "; waiting for " + CountedRuns(progress.awaited, " ")
+      waits ? Format("; waiting for {}", CountedRuns(progress.awaited, " "))
             : (Interrupted() ? "; stopping: " : "; running: ") +
                   Printable(terminal_ ? Join(names) : CountedRuns(names, " of "));
   const std::string line =
-      count + (waits ? "" : ", about " + RoughTime(progress.seconds_left) + " left") + running;
+      count + (waits ? "" : Format(", about {} left", RoughTime(progress.seconds_left))) + running;
   // A log gets a line only when more than the time has changed, and not often.
   constexpr double kSecondsBetweenLines = 10;
   if (!terminal_ && !shown_.empty() && since_shown_.seconds() < kSecondsBetweenLines) return;

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "harness/base/consent.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/commands/cli/test_arguments.h"
 #include "harness/controller/run_plan.h"
@@ -162,7 +163,7 @@ void CheckSuiteRows(Suite* suite) {
       // The error may quote any word, and a password may stand in the wrong place.
       for (const std::string& word : test.written) AddSecretsOfValue(word);
       if (!from_file) throw UsageError(Redact(error.what()));
-      errors.push_back("test '" + test.name + "': " + error.what());
+      errors.push_back(Format("test '{}': {}", test.name, error.what()));
       if (errors.size() == kMostErrors) break;
     }
   }
@@ -171,8 +172,8 @@ void CheckSuiteRows(Suite* suite) {
     return RedactSettings(settings, Redact(text));
   };
   if (errors.empty()) return;
-  throw UsageError("nothing was run, because the suite has errors:\n" +
-                   suite->redact(Join(errors, "\n")));
+  throw UsageError(Format("nothing was run, because the suite has errors:\n{}",
+                          suite->redact(Join(errors, "\n"))));
 }
 
 void RequireSuiteConsent(Suite* suite, bool yes) {
@@ -193,7 +194,8 @@ void RequireSuiteConsent(Suite* suite, bool yes) {
     }
   }
   if (requests > 0 && std::isfinite(requests))
-    actions.push_back("send up to about " + Grouped(std::llround(requests)) + " requests in all");
+    actions.push_back(
+        Format("send up to about {} requests in all", Grouped(std::llround(requests))));
   if (!actions.empty()) RequireConsent(actions, yes);
 }
 

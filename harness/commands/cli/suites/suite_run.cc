@@ -5,7 +5,9 @@
 #include <sstream>
 
 #include "harness/base/duration.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
+#include "harness/base/status.h"
 #include "harness/base/suggest.h"
 #include "harness/base/user_json.h"
 #include "harness/commands/cli/result/command_result.h"
@@ -100,7 +102,7 @@ Suite ChosenSuite(const SuiteArguments& arguments) {
       chosen.insert(test.name);
       any = true;
     }
-    if (!any) throw UsageError("--only '" + pattern + "' names no test; --list shows them");
+    if (!any) throw UsageError(Format("--only '{}' names no test; --list shows them", pattern));
   }
   if (!chosen.empty())
     suite.skipped = std::erase_if(
@@ -134,8 +136,8 @@ Night PlanShard(const Suite& suite, const SuiteArguments& arguments, const std::
   in >> night.shard >> slash >> night.shards;
   if (in.fail() || !in.eof() || slash != '/' || night.shard < 1 || night.shard > night.shards ||
       night.shards > kMostShards) {
-    throw UsageError("--shard takes K/N with K from 1 to N, such as 2/4, not '" + arguments.shard +
-                     "'");
+    throw UsageError(
+        Format("--shard takes K/N with K from 1 to N, such as 2/4, not '{}'", arguments.shard));
   }
   return night;
 }
@@ -147,14 +149,16 @@ bool GoesBeyondItsFinding(const Suite& suite, const Night& stored, const Night& 
          std::ranges::any_of(stored.runs, found);
 }
 
-/// "" if the night was stopped a short while ago. Yesterday's runs must not stand for tonight's,
-/// because Cleave cannot see all that has changed, such as the release behind --connect.
-std::string WhyNightIsOver(const fs::path& directory, const Suite& suite, const Night& stored,
-                           const Night& planned) {
+/// Only a night that was stopped a short while ago goes on. Yesterday's runs must not stand for
+/// tonight's, because Cleave cannot see all that has changed, such as the release behind --connect.
+Status CheckNightGoesOn(const fs::path& directory, const Suite& suite, const Night& stored,
+                        const Night& planned) {
   const bool finished = stored.out_of_budget || DigestNight(stored).not_run == 0;
-  if (finished && !GoesBeyondItsFinding(suite, stored, planned)) return "the last one has finished";
+  if (finished && !GoesBeyondItsFinding(suite, stored, planned))
+    return std::unexpected("the last one has finished");
   const auto idle = fs::file_time_type::clock::now() - fs::last_write_time(directory);
-  return idle < std::chrono::hours(12) ? "" : "the last one was stopped over twelve hours ago";
+  if (idle < std::chrono::hours(12)) return {};
+  return std::unexpected("the last one was stopped over twelve hours ago");
 }
 
 bool WaitsToBeResumed(const fs::path& directory, const Suite& suite, const SuiteBuilds& builds,
@@ -164,7 +168,7 @@ bool WaitsToBeResumed(const fs::path& directory, const Suite& suite, const Suite
     const Night stored = ReadNight(directory);
     const Night planned = PlanShard(suite, arguments, stored.seed);
     if (DigestNight(stored).not_run == 0 || !PlanDifference(stored, planned).empty() ||
-        !WhyNightIsOver(directory, suite, stored, planned).empty()) {
+        !CheckNightGoesOn(directory, suite, stored, planned)) {
       return false;
     }
     const std::string change = builds.ChangeSince(directory, stored, planned);
@@ -312,7 +316,8 @@ int RunSuite(Suite suite, const SuiteArguments& arguments, HistoryEntry* entry) 
     Night resumed = PlanShard(suite, arguments, stored.seed);
     ResumeNight(suite, stored, &resumed);
     std::string change = builds.ChangeSince(directory.path(), stored, resumed);
-    if (change.empty()) change = WhyNightIsOver(directory.path(), suite, stored, resumed);
+    if (change.empty())
+      change = CheckNightGoesOn(directory.path(), suite, stored, resumed).error_or("");
     if (change.empty()) {
       night = std::move(resumed);
       RefuseOwnComparison(earlier, night);
@@ -333,8 +338,8 @@ int RunSuite(Suite suite, const SuiteArguments& arguments, HistoryEntry* entry) 
     const std::vector<std::string>& notes = night.tests[test].notes;
     if (!PrintsToScreen() || !told || !notes.empty()) console.Print(SuiteResultLine(run));
     if (!notes.empty() && run.status == RunStatus::kPassed) {
-      console.Print("  shown, as expected: " + notes[0] + "\n  report: " +
-                    (ShortPath(directory.path()) / EvidencePath(run.first)).string() + "\n");
+      console.Print(Format("  shown, as expected: {}\n  report: {}\n", notes[0],
+                           (ShortPath(directory.path()) / EvidencePath(run.first)).string()));
     }
     if (suite.tests[test].explore > 0 || PrintsToScreen())
       console.Print(NewFindingLines(night, run, directory.path()));
@@ -344,8 +349,9 @@ int RunSuite(Suite suite, const SuiteArguments& arguments, HistoryEntry* entry) 
   console.Print("");
   PrintEndOfNight(digest, directory.path(), arguments);
   if (digest.not_run > 0 && !night.out_of_budget) {
-    console.Print("  to resume: the same command" +
-                  (entry != nullptr ? "" : ", with --output " + directory.path().string()) + "\n");
+    console.Print(
+        Format("  to resume: the same command{}\n",
+               entry != nullptr ? "" : Format(", with --output {}", directory.path().string())));
   }
   if (JsonWasAsked()) PrintJsonResult(ResultOfNight(suite, digest, directory.path()));
   return SuiteConsole::Finish(digest.exit_code);

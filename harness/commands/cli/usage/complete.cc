@@ -8,6 +8,7 @@
 #include "checkers/promise.h"
 #include "checkers/transactions/consistency_models.h"
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/commands/cli/commands.h"
 #include "harness/commands/cli/suites/gallery_entries.h"
@@ -81,7 +82,7 @@ Completions ValuesOfOption(const CLI::Option& option, const TargetInfo& target,
   for (const TargetFlag& flag : target.flags) {
     if (flag.name == name) return flag.values;
     if (!takes_setting || !IsSetting(target, flag.name)) continue;
-    for (const std::string& value : flag.values) words.push_back(flag.name + "=" + value);
+    for (const std::string& value : flag.values) words.push_back(Format("{}={}", flag.name, value));
   }
   return words;
 }

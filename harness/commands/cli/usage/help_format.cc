@@ -1,6 +1,7 @@
 // See help_format.h.
 #include "harness/commands/cli/usage/help_format.h"
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "reports/screen/wrapped.h"
 
@@ -23,7 +24,7 @@ std::string HelpFormat::make_group(std::string group, bool positional,
   std::vector<std::string> names;
   names.reserve(options.size());
   for (const CLI::Option* option : options) names.push_back(option->get_name());
-  return "\n" + group + " (`cleave help test TARGET` explains them):\n  " + Join(names) + "\n";
+  return Format("\n{} (`cleave help test TARGET` explains them):\n  {}\n", group, Join(names));
 }
 
 std::string HelpFormat::make_option_name(const CLI::Option* option, bool positional) const {
@@ -44,7 +45,7 @@ std::string HelpFormat::make_option_opts(const CLI::Option* option) const {
 std::string HelpFormat::make_option_desc(const CLI::Option* option) const {
   const std::string usual = option->get_default_str();
   const bool shown = option->get_items_expected_max() > 0 && !usual.empty();
-  return option->get_description() + (shown ? " (default: " + usual + ")" : "");
+  return option->get_description() + (shown ? Format(" (default: {})", usual) : "");
 }
 
 std::string HelpFormat::make_subcommands(const CLI::App* app, CLI::AppFormatMode mode) const {
@@ -58,7 +59,7 @@ std::string HelpFormat::make_subcommands(const CLI::App* app, CLI::AppFormatMode
   if (brief_) groups.pop_back();
   std::string text;
   for (const auto& [title, names] : groups) {
-    text += "\n" + title + ":\n";
+    text += Format("\n{}:\n", title);
     for (const std::string& name : names) text += make_subcommand(app->get_subcommand(name));
   }
   return text;

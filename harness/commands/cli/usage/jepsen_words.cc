@@ -6,6 +6,7 @@
 #include <map>
 
 #include "checkers/checker.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/plan/plan.h"
 #include "workloads/own/own_plan.h"
@@ -81,17 +82,18 @@ std::string AdviceForJepsenCommand(const std::string& command) {
 
 void RefuseNamesOfNodes(const std::string& nodes) {
   if (!nodes.contains(',')) return;
-  throw UsageError("give the number of nodes, here " +
-                   std::to_string(std::ranges::count(nodes, ',') + 1) +
-                   "; to use your own machines, name them in a file for --cluster");
+  throw UsageError(
+      Format("give the number of nodes, here {}; to use your own machines, name them in a file for "
+             "--cluster",
+             std::ranges::count(nodes, ',') + 1));
 }
 
 void RefuseClientsPerNode(const std::string& concurrency, const TestRequest& request) {
   const size_t digits = concurrency.find_first_not_of("0123456789");
   if (digits == 0 || digits > 4 || concurrency.substr(digits) != "n") return;
   const int64_t each = std::stoi(concurrency), nodes = request.options().nodes;
-  throw UsageError("give the number of all clients: " + concurrency + " on " +
-                   std::to_string(nodes) + " nodes is " + std::to_string(each * nodes));
+  throw UsageError(Format("give the number of all clients: {} on {} nodes is {}", concurrency,
+                          nodes, each * nodes));
 }
 
 }  // namespace cleave

@@ -1,6 +1,7 @@
 // See parse_errors.h.
 #include "harness/commands/cli/usage/parse_errors.h"
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/commands/cli/usage/jepsen_words.h"
 #include "harness/record/logins/secrets.h"
@@ -26,13 +27,13 @@ std::vector<std::string> OptionNames(const CLI::App& command) {
 }
 
 std::string UnknownOption(const CLI::App& command, const std::string& word) {
-  const std::string unknown = "unknown option '" + word + "'";
+  const std::string unknown = Format("unknown option '{}'", word);
   const std::string advice = AdviceForJepsenOption(word);
   if (!advice.empty() && command.get_option_no_throw("--nemesis") != nullptr) {
-    return unknown + ": " + advice;
+    return Format("{}: {}", unknown, advice);
   }
   const std::string nearest = Nearest(word, OptionNames(command));
-  return nearest.empty() ? unknown : unknown + ": did you mean '" + nearest + "'?";
+  return nearest.empty() ? unknown : Format("{}: did you mean '{}'?", unknown, nearest);
 }
 
 std::string ExplainParseError(const CLI::App& command, const CLI::ParseError& error) {
@@ -42,16 +43,16 @@ std::string ExplainParseError(const CLI::App& command, const CLI::ParseError& er
     if (word == "--") continue;
     if (word.starts_with("-")) return UnknownOption(command, word);
     if (!subcommands.empty()) return UnknownWord("command", extra, subcommands);
-    return "unexpected argument '" + WithoutSecrets(extra) + "'";
+    return Format("unexpected argument '{}'", WithoutSecrets(extra));
   }
   if (dynamic_cast<const CLI::RequiredError*>(&error) == nullptr) return InOwnWords(error);
   for (const CLI::Option* option : command.get_options()) {
     if (option->get_required() && option->count() == 0) {
-      return option->get_name(option->get_positional()) +
-             " is missing: " + option->get_description();
+      return Format("{} is missing: {}", option->get_name(option->get_positional()),
+                    option->get_description());
     }
   }
-  return "the command is missing: " + Join(subcommands);
+  return Format("the command is missing: {}", Join(subcommands));
 }
 
 }  // namespace cleave

@@ -11,7 +11,7 @@ void DraftCas(const std::string& line, Draft* draft);
 
 /// Replaces that rule, if the trials show the true ones. The file must have the rules of its reads
 /// and writes.
-asio::awaitable<void> LearnCas(const RehearsedStore& stage, Draft* draft);
+asio::awaitable<void> LearnCas(const RehearsedStore& rehearsed, Draft* draft);
 
 /// A file that cannot tell a mismatch from a success would accuse a correct store.
 void DropUnlearntCas(Draft* draft);

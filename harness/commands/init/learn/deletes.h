@@ -6,6 +6,6 @@
 namespace cleave {
 
 /// The file must have the rules of its reads and writes. Adds those of "delete" to `request`.
-asio::awaitable<void> LearnDeletes(const RehearsedStore& stage, Json* request);
+asio::awaitable<void> LearnDeletes(const RehearsedStore& rehearsed, Json* request);
 
 }  // namespace cleave

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "harness/base/base64.h"
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/commands/init/learn/text_pattern.h"
 #include "harness/record/logins/secrets.h"
@@ -20,7 +21,7 @@ void AddFieldsOf(const Json& json, const std::string& path, SeenResponse* seen) 
   constexpr size_t kLongestTuple = 4;
   seen->fields[path] = NumberIfDigits(json);
   for (size_t i = 0; json.is_array() && i < std::min(json.size(), kLongestTuple); ++i) {
-    AddFieldsOf(json[i], path + "[" + std::to_string(i) + "]", seen);
+    AddFieldsOf(json[i], Format("{}[{}]", path, i), seen);
   }
   if (!json.is_object()) return;
   for (const auto& [member, part] : json.items()) {
@@ -30,7 +31,8 @@ void AddFieldsOf(const Json& json, const std::string& path, SeenResponse* seen) 
     } else if (RE2::PartialMatch(name, kOfData) || IsSecretName(name)) {
       continue;
     }
-    AddFieldsOf(part, path + (RE2::FullMatch(name, kPlainName) ? "." + name : "['" + name + "']"),
+    AddFieldsOf(part,
+                path + (RE2::FullMatch(name, kPlainName) ? "." + name : Format("['{}']", name)),
                 seen);
   }
 }
@@ -116,7 +118,7 @@ SeenResponse SeenIn(const ObservedCall& call, std::string value) {
 }
 
 bool ShowsNumber(const Response& response, const std::string& number) {
-  const std::string text = response.body + "\n" + response.rest + "\n" + response.errors;
+  const std::string text = Format("{}\n{}\n{}", response.body, response.rest, response.errors);
   return response.sense <= Response::kUntold &&
          (FindWhole(text, number) != text.npos || text.contains(Base64Encode(number)));
 }

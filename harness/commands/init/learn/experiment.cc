@@ -6,6 +6,7 @@
 #include <boost/asio/experimental/awaitable_operators.hpp>
 #include <iostream>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/sleep.h"
@@ -20,21 +21,22 @@ constexpr std::chrono::seconds kPatience{2};
 
 class ClientExperiment {
  public:
-  ClientExperiment(const RehearsedStore& stage, std::vector<ObservedCall>* calls)
-      : stage_(stage), calls_(*calls) {
-    stage_.store.responses()->of_answer = [this](const auto& sent, const RequestAnswer& answer) {
+  ClientExperiment(const RehearsedStore& rehearsed, std::vector<ObservedCall>* calls)
+      : rehearsed_(rehearsed), calls_(*calls) {
+    rehearsed_.store.responses()->of_answer = [this](const auto& sent,
+                                                     const RequestAnswer& answer) {
       if (sent.operation != nullptr) Note(sent.node, *sent.operation, answer);
     };
   }
-  ~ClientExperiment() { stage_.store.responses()->of_answer = nullptr; }
+  ~ClientExperiment() { rehearsed_.store.responses()->of_answer = nullptr; }
   ClientExperiment(const ClientExperiment&) = delete;
   ClientExperiment& operator=(const ClientExperiment&) = delete;
 
   asio::awaitable<void> Run() {
-    co_await WatchCalmStore(stage_.EndOfElection());
+    co_await WatchCalmStore(rehearsed_.EndOfElection());
     if (shown_.size() < 2) co_return;
     Node& struck = *writers_.front();
-    if (stage_.cluster.nodes().size() > 1) {
+    if (rehearsed_.cluster.nodes().size() > 1) {
       co_await CutOff(struck);
       // Another node may lead now, which shows the fields that only name the leader or the term.
       co_await WatchCalmStore(Clock::now() + kPatience);
@@ -70,10 +72,10 @@ class ClientExperiment {
 
   /// A null value makes a read.
   asio::awaitable<void> Call(Node& node, std::string key, Json value) {
-    if (silent_.contains(&node) || !std::ranges::contains(stage_.serving, &node)) co_return;
+    if (silent_.contains(&node) || !std::ranges::contains(rehearsed_.serving, &node)) co_return;
     const char* const function = value.is_null() ? "read" : "write";
     const Clock::time_point began = Clock::now();
-    const Completion done = co_await CallOnStage(stage_, node, function, key, value);
+    const Completion done = co_await CallOnStage(rehearsed_, node, function, key, value);
     if (done.error == "timeout") silent_.insert(&node);
     NoteTimeOfCall(Clock::now() - began);
   }
@@ -82,16 +84,15 @@ class ClientExperiment {
     constexpr int kCallsToTell = 6;
     constexpr std::chrono::milliseconds kSlowCall{400};
     fastest_ = std::min(fastest_, time);
-    const UserDescription& file = stage_.store.file();
+    const UserDescription& file = rehearsed_.store.file();
     const Json& write = At(At(At(file.json, "client"), file.offers.front().interface), "write");
     if (++timed_calls_ != kCallsToTell || fastest_ < kSlowCall || !write.contains("command"))
       return;
-    std::cout << Wrapped(
-                     "note:  each call of your command takes " +
-                     std::to_string(fastest_ / std::chrono::milliseconds(1)) +
-                     " ms or more, as when it starts a JVM. So `init` needs minutes, and a test "
-                     "makes few requests. A client that keeps running is far faster: see "
-                     "`cleave init NAME --language java` and docs/your-own-client.md.\n")
+    std::cout << Wrapped(Format("note:  each call of your command takes {} ms or more, as when it "
+                                "starts a JVM. So `init` needs minutes, and a test makes few "
+                                "requests. A client that keeps running is far faster: see `cleave "
+                                "init NAME --language java` and docs/your-own-client.md.\n",
+                                fastest_ / std::chrono::milliseconds(1)))
               << std::flush;
   }
 
@@ -107,12 +108,12 @@ class ClientExperiment {
 
   std::string NewKey() {
     ++keys_;
-    return "k" + std::to_string(keys_ % 2 == 0 ? keys_ : 2000 + keys_);
+    return Format("k{}", keys_ % 2 == 0 ? keys_ : 2000 + keys_);
   }
 
   asio::awaitable<void> ReadEverywhere(std::string key) {
     const NodeWork read = [&](Node& node) { return Read(node, key); };
-    co_await ForEachNode(stage_.cluster, read);
+    co_await ForEachNode(rehearsed_.cluster, read);
   }
 
   bool IsAwaited(const Write& write) const {
@@ -129,7 +130,7 @@ class ClientExperiment {
   asio::awaitable<void> WriteRound(const std::map<Node*, std::string>& keys) {
     const size_t first = writes_.size();
     const NodeWork write = [&](Node& node) { return WriteKey(node, keys.at(&node)); };
-    co_await ForEachNode(stage_.cluster, write);
+    co_await ForEachNode(rehearsed_.cluster, write);
     const auto lags = [this](const Write& one) {
       return IsAwaited(one) && std::ranges::contains(writers_, one.node);
     };
@@ -145,7 +146,7 @@ class ClientExperiment {
 
   std::map<Node*, std::string> NewKeys() {
     std::map<Node*, std::string> keys;
-    for (const auto& node : stage_.cluster.nodes()) keys[node.get()] = NewKey();
+    for (const auto& node : rehearsed_.cluster.nodes()) keys[node.get()] = NewKey();
     return keys;
   }
 
@@ -156,8 +157,8 @@ class ClientExperiment {
     for (auto pause = kBetweenTries; writers_.empty() && Clock::now() < end; pause += pause / 2) {
       co_await Sleep(std::min<std::chrono::milliseconds>(pause, kPatience));
       silent_.clear();
-      co_await LookForWrites(
-          std::max(first, writes_.size() - std::min(writes_.size(), 2 * stage_.serving.size())));
+      co_await LookForWrites(std::max(
+          first, writes_.size() - std::min(writes_.size(), 2 * rehearsed_.serving.size())));
       const auto keys = NewKeys();
       co_await WriteRound(keys);
     }
@@ -168,7 +169,7 @@ class ClientExperiment {
     constexpr size_t kFewestRounds = 2, kMostRounds = 8;
     co_await Settle(limit);
     if (writers_.empty()) co_return;
-    stage_.NoteService();
+    rehearsed_.NoteService();
     calm_ = true;
     const auto end = Clock::now() + kPatience;
     const auto has_written = [this](Node* node) { return std::ranges::contains(writers_, node); };
@@ -203,7 +204,7 @@ class ClientExperiment {
 
   asio::awaitable<void> CutOff(const Node& struck) {
     std::vector<Link> links;
-    const auto nodes = stage_.cluster.nodes();
+    const auto nodes = rehearsed_.cluster.nodes();
     for (int from = 0; from < std::ssize(nodes); ++from) {
       for (int to = 0; to < std::ssize(nodes); ++to) {
         if ((nodes[from].get() == &struck) != (nodes[to].get() == &struck))
@@ -211,12 +212,12 @@ class ClientExperiment {
       }
     }
     const size_t first = writes_.size();
-    stage_.cluster.network().Cut(links);
+    rehearsed_.cluster.network().Cut(links);
     cut_off_ = struck.name();
     const auto end = Clock::now() + kPatience;
     const NodeWork ask = [&](Node& node) { return AskInTrouble(node, end); };
-    co_await ForEachNode(stage_.cluster, ask);
-    stage_.cluster.network().Cut({});
+    co_await ForEachNode(rehearsed_.cluster, ask);
+    rehearsed_.cluster.network().Cut({});
     cut_off_.clear();
     co_await LookForWrites(first);
   }
@@ -226,13 +227,13 @@ class ClientExperiment {
     silent_.clear();
     co_await node.Kill();
     try {
-      co_await stage_.store.Start(node);
+      co_await rehearsed_.store.Start(node);
     } catch (const std::runtime_error&) {
       co_return;  // The rehearsal of the finished file reports that.
     }
     // The first responses matter most, so it does not wait for "ready".
     const size_t before = calls_.size();
-    const auto end = stage_.EndOfElection();
+    const auto end = rehearsed_.EndOfElection();
     while (calls_.size() == before && silent_.empty() && node.Running() && Clock::now() < end) {
       co_await Sleep(kBetweenTries / 5);
       co_await Read(node, known_key_);
@@ -242,7 +243,7 @@ class ClientExperiment {
     co_await ReadEverywhere(known_key_);
   }
 
-  const RehearsedStore& stage_;
+  const RehearsedStore& rehearsed_;
   std::vector<ObservedCall>& calls_;
   std::vector<Write> writes_;
   std::set<int64_t> answered_, shown_;  // values; the first got the status of a success
@@ -257,26 +258,26 @@ class ClientExperiment {
 
 }  // namespace
 
-asio::awaitable<Completion> CallOnStage(const RehearsedStore& stage, Node& node,
+asio::awaitable<Completion> CallOnStage(const RehearsedStore& rehearsed, Node& node,
                                         const char* function, std::string key, Json value) {
-  const std::string& type = stage.store.file().offers.front().interface;
-  NodeClients clients = stage.ClientsFor(type, kLongestCall);
+  const std::string& type = rehearsed.store.file().offers.front().interface;
+  NodeClients clients = rehearsed.ClientsFor(type, kLongestCall);
   const Op op = MakeOp(function, value, key);
   co_return co_await AskAsRegister(clients, node, type, op);
 }
 
-asio::awaitable<Node*> AwaitWriter(const RehearsedStore& stage, std::string_view key) {
+asio::awaitable<Node*> AwaitWriter(const RehearsedStore& rehearsed, std::string_view key) {
   const Json none, value = kValueOfWriter;
   const std::string name(key);
-  const auto end = stage.EndOfElection();
+  const auto end = rehearsed.EndOfElection();
   while (std::chrono::steady_clock::now() < end) {
-    for (Node* node : stage.serving) {
-      const Completion write = co_await CallOnStage(stage, *node, "write", name, value);
+    for (Node* node : rehearsed.serving) {
+      const Completion write = co_await CallOnStage(rehearsed, *node, "write", name, value);
       // An earlier attempt may have created the key.
-      if (write.outcome != Outcome::kOk && stage.plan.target->traits.writes_replace) continue;
-      const Completion read = co_await CallOnStage(stage, *node, "read", name, none);
+      if (write.outcome != Outcome::kOk && rehearsed.plan.target->traits.writes_replace) continue;
+      const Completion read = co_await CallOnStage(rehearsed, *node, "read", name, none);
       if (read.outcome != Outcome::kOk || read.value != value) continue;
-      stage.NoteService();
+      rehearsed.NoteService();
       co_return node;
     }
     co_await Sleep(kBetweenTries);
@@ -284,9 +285,9 @@ asio::awaitable<Node*> AwaitWriter(const RehearsedStore& stage, std::string_view
   co_return nullptr;
 }
 
-asio::awaitable<void> ExperimentWithClients(const RehearsedStore& stage,
+asio::awaitable<void> ExperimentWithClients(const RehearsedStore& rehearsed,
                                             std::vector<ObservedCall>* calls) {
-  ClientExperiment experiment(stage, calls);
+  ClientExperiment experiment(rehearsed, calls);
   co_await experiment.Run();
 }
 

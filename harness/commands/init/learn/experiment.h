@@ -8,17 +8,17 @@ namespace cleave {
 
 /// The nodes must be ready. It needs no rule of the file, because it only looks for the numbers
 /// that it wrote. A store that fails under these faults just shows fewer responses.
-asio::awaitable<void> ExperimentWithClients(const RehearsedStore& stage,
+asio::awaitable<void> ExperimentWithClients(const RehearsedStore& rehearsed,
                                             std::vector<ObservedCall>* calls);
 
 /// Each call has its own connection, so none gets another's lines.
-asio::awaitable<Completion> CallOnStage(const RehearsedStore& stage, Node& node,
+asio::awaitable<Completion> CallOnStage(const RehearsedStore& rehearsed, Node& node,
                                         const char* function, std::string key, Json value);
 
 inline constexpr int kValueOfWriter = 73'401;
 
 /// Writes that value to the key until some node shows it, and returns that node; nullptr if none
 /// does in time. The file must have the rules of its reads and writes.
-asio::awaitable<Node*> AwaitWriter(const RehearsedStore& stage, std::string_view key);
+asio::awaitable<Node*> AwaitWriter(const RehearsedStore& rehearsed, std::string_view key);
 
 }  // namespace cleave

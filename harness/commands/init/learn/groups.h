@@ -8,6 +8,6 @@ namespace cleave {
 
 /// The file must have the rules of its reads and writes, and the nodes need disks of their own.
 /// Adds "groups" to the draft if the keys go to several.
-asio::awaitable<void> LearnGroups(const RehearsedStore& stage, Draft* draft);
+asio::awaitable<void> LearnGroups(const RehearsedStore& rehearsed, Draft* draft);
 
 }  // namespace cleave

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/commands/init/learn/rules.h"
 #include "harness/commands/init/learn/text_pattern.h"
@@ -25,7 +26,7 @@ void JoinLinesOfReads(std::vector<ObservedCall>* calls, Json* read) {
   for (const SeenResponse& seen : values) {
     const Response& response = seen.response();
     if (FindWhole(response.rest, seen.value) == std::string::npos) continue;
-    const std::string text = response.body + "\n" + response.rest;
+    const std::string text = Format("{}\n{}", response.body, response.rest);
     for (size_t end = text.find('\n'); end < text.rfind('\n'); end = text.find('\n', end + 1)) {
       beginnings.push_back(
           WithDataMarked(WithoutLastBlanks(text.substr(0, end)), {seen.call->key, seen.value}));
@@ -35,8 +36,8 @@ void JoinLinesOfReads(std::vector<ObservedCall>* calls, Json* read) {
   for (const std::string& pattern : PatternsOfTexts(beginnings)) {
     const RE2 more(pattern, RE2::Quiet);
     const auto whole = [](const Response& response) {
-      return WithoutLastBlanks(response.body + "\n" +
-                               response.rest.substr(0, response.rest.rfind('\n') + 1));
+      return WithoutLastBlanks(
+          Format("{}\n{}", response.body, response.rest.substr(0, response.rest.rfind('\n') + 1)));
     };
     const auto would_hang = [&](const ObservedCall& call) {
       return call.written.empty() && RE2::PartialMatch(whole(call.answer.response), more);
@@ -70,7 +71,7 @@ std::string WhatAWriteSent(const std::vector<ObservedCall>& calls, const Json& r
     std::string text = PlainText(request.at(part));
     RE2::GlobalReplace(&text, R"(\{key\})", write->key);
     RE2::GlobalReplace(&text, R"(\{value\})", write->written);
-    return ". The first write sent `" + Redact(WithoutLastBlanks(text)) + "`";
+    return Format(". The first write sent `{}`", Redact(WithoutLastBlanks(text)));
   }
   return "";
 }
@@ -84,8 +85,8 @@ std::string WhyNothingIsLearned(const ResponseEvidence& evidence, Draft* draft) 
   std::string why =
       evidence.values.empty()
           ? "no read has shown a written value. Check the two commands against the responses above"
-          : "Cleave finds no fixed place for the value in `" +
-                evidence.values.back().call->answer.Quote() + "`";
+          : Format("Cleave finds no fixed place for the value in `{}`",
+                   evidence.values.back().call->answer.Quote());
   if (RequestOfDraft(draft, "read").contains("send")) {
     why += R"(. If a response has several lines, "end" or "more" must say where it ends)";
   }
@@ -112,16 +113,17 @@ class RulesOnTrial {
     rule["means"] = kMeaningToFillIn;
     Json& answers = request_.emplace("answers", Json::array()).first.value();
     answers.insert(answers.begin(), rule);
-    return "Cleave cannot tell these two responses apart:" + Line(seen, what) +
-           Line(other, other_what) +
-           "\nFill in this line of the file with \"ok\", \"absent\", or " +
-           "\"crash\" for an error:\n  " + DumpJson(rule);
+    return Format(
+        "Cleave cannot tell these two responses apart:{}{}\n"
+        "Fill in this line of the file with \"ok\", \"absent\", or \"crash\" for an error:\n"
+        "  {}",
+        Line(seen, what), Line(other, other_what), DumpJson(rule));
   }
 
  private:
   static std::string Line(const SeenResponse& seen, const std::string& what) {
-    return "\n  " + what + " on " + seen.call->node + " got " + seen.response().status_words +
-           ": " + seen.call->answer.Quote();
+    return Format("\n  {} on {} got {}: {}", what, seen.call->node, seen.response().status_words,
+                  seen.call->answer.Quote());
   }
 
   Json& request_;
@@ -144,7 +146,7 @@ std::string DoubtAboutRules(const ResponseEvidence& evidence, Draft* draft) {
   }
   for (const SeenResponse& seen : evidence.refusals) {
     if (read.Meaning(seen).means != "absent") continue;
-    return read.Ask(seen, "during a partition, " + of_written, absence, of_absent);
+    return read.Ask(seen, Format("during a partition, {}", of_written), absence, of_absent);
   }
   // A store has one status for an absent key. Of two errors, one may be a node's own failure.
   for (const SeenResponse& seen : evidence.absences) {
@@ -221,7 +223,7 @@ void NoteGuessedErrors(const ResponseEvidence& evidence, Draft* draft) {
   for (const SeenResponse& seen : evidence.never_seen) {
     if (!write.Meaning(seen).by_guess || forms.size() == kMostQuoted) continue;
     if (!forms.insert(DumpJson(RuleFor(seen.call->answer, seen.call->key))).second) continue;
-    quotes += (quotes.empty() ? "`" : " or `") + seen.call->answer.Quote() + "`";
+    quotes += Format("{}{}`", quotes.empty() ? "`" : " or `", seen.call->answer.Quote());
   }
   draft->comments["guessed"] = "Write false if no other response acknowledges this request.";
   if (quotes.empty()) return;

@@ -2,8 +2,8 @@
 #include "harness/commands/init/learn/offers.h"
 
 #include "checkers/transactions/consistency_models.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
-#include "harness/base/words.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/run/nodes/last_words.h"
 #include "harness/run/sleep.h"
@@ -16,13 +16,13 @@ namespace {
 /// Asks a user's program for single functions.
 class ProgramTrials {
  public:
-  explicit ProgramTrials(const RehearsedStore& stage) : stage_(stage) {}
+  explicit ProgramTrials(const RehearsedStore& rehearsed) : rehearsed_(rehearsed) {}
 
   /// The program refuses a call by ending, by nonsense, or by the error "not-supported". Any other
   /// error may be the store's, which may still lack a leader.
   asio::awaitable<Completion> Call(std::string type, Op op) {
     constexpr int kTries = 3;  // Its first connection may come too early.
-    NodeClients clients = stage_.ClientsFor(type, std::chrono::seconds(5));
+    NodeClients clients = rehearsed_.ClientsFor(type, std::chrono::seconds(5));
     Completion done;
     for (int i = 0; i < kTries; ++i) {
       if (i > 0) co_await Sleep(std::chrono::milliseconds(300));
@@ -66,8 +66,9 @@ class ProgramTrials {
   std::string LastError() const {
     std::vector<std::string> lines = LastWords(node().log_directory() / "client.log", 0);
     std::erase(lines, "");
-    if (!last_error_.empty()) return "its last answer was wrong: " + last_error_;
-    return lines.empty() ? "it printed no error" : "its last error was: " + Redact(lines.back());
+    if (!last_error_.empty()) return Format("its last answer was wrong: {}", last_error_);
+    return lines.empty() ? "it printed no error"
+                         : Format("its last error was: {}", Redact(lines.back()));
   }
 
  private:
@@ -75,19 +76,19 @@ class ProgramTrials {
     return done.error == "client-ended" || done.error == "nonsense" ||
            done.error == "not-supported";
   }
-  Node& node() const { return *stage_.serving.front(); }
+  Node& node() const { return *rehearsed_.serving.front(); }
 
-  const RehearsedStore& stage_;
+  const RehearsedStore& rehearsed_;
   std::string last_error_;
   bool answers_ = false;
 };
 
 }  // namespace
 
-asio::awaitable<void> LearnOffersOfProgram(const RehearsedStore& stage, Draft* draft) {
-  ProgramTrials trials(stage);
+asio::awaitable<void> LearnOffersOfProgram(const RehearsedStore& rehearsed, Draft* draft) {
+  ProgramTrials trials(rehearsed);
   Json offers = Json::object();
-  const std::string usual = stage.store.file().offers.front().interface;
+  const std::string usual = rehearsed.store.file().offers.front().interface;
   const Json registers = co_await trials.FunctionsOfRegisters(usual);
   if (!registers.is_null()) offers[usual] = registers;
   // A program for registers that ignores the function would seem to have transactions too.
@@ -103,17 +104,17 @@ asio::awaitable<void> LearnOffersOfProgram(const RehearsedStore& stage, Draft* d
     draft->json["offers"] = offers;
     co_return;
   }
-  stage.result.Add(Rehearsal::kProblem, "client",
-                   "your client answers neither read and write nor txn; " + trials.LastError() +
-                       R"(. If it has other functions, name them in "offers")");
+  rehearsed.result.Add(Rehearsal::kProblem, "client",
+                       "your client answers neither read and write nor txn; " + trials.LastError() +
+                           R"(. If it has other functions, name them in "offers")");
 }
 
-asio::awaitable<void> LearnOffers(const RehearsedStore& stage, Draft* draft) {
-  const UserDescription& file = stage.store.file();
-  const Node& node = *stage.serving.front();
+asio::awaitable<void> LearnOffers(const RehearsedStore& rehearsed, Draft* draft) {
+  const UserDescription& file = rehearsed.store.file();
+  const Node& node = *rehearsed.serving.front();
   if (!file.borrowed) co_return;
   ClientUrl client = *file.borrowed;
-  client.text = WithoutPlaceholders(stage.store.Access(node).at("URL"));
+  client.text = WithoutPlaceholders(rehearsed.store.Access(node).at("URL"));
   client.text.replace(client.text.rfind(node.address()), node.address().size(), "{ip}");
   Placeholders values;
   values["node"] = node.name();

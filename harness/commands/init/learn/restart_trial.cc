@@ -10,13 +10,13 @@ namespace {
 
 class RestartTrial {
  public:
-  explicit RestartTrial(const RehearsedStore& stage)
-      : stage_(stage),
-        first_(*stage.cluster.nodes().front()),
-        last_(*stage.cluster.nodes().back()) {}
+  explicit RestartTrial(const RehearsedStore& rehearsed)
+      : rehearsed_(rehearsed),
+        first_(*rehearsed.cluster.nodes().front()),
+        last_(*rehearsed.cluster.nodes().back()) {}
 
   asio::awaitable<Comeback> Run(bool keeps_data, bool without_first) {
-    const Node* const writer = co_await AwaitWriter(stage_, kOldKey);
+    const Node* const writer = co_await AwaitWriter(rehearsed_, kOldKey);
     if (writer == nullptr) co_return Comeback::kUntried;
     before_ = co_await AwaitSpread(kOldKey, {.showing = 1}, kLongestLag);
     co_await RestartAll();
@@ -44,7 +44,8 @@ class RestartTrial {
   };
 
   bool AllRun() const {
-    return std::ranges::all_of(stage_.cluster.nodes(), [](auto& node) { return node->Running(); });
+    return std::ranges::all_of(rehearsed_.cluster.nodes(),
+                               [](auto& node) { return node->Running(); });
   }
 
   /// Reads the key everywhere, until it has spread as far as `wanted` or the time is over.
@@ -53,8 +54,8 @@ class RestartTrial {
     const Json none, value = kValueOfWriter;
     for (const auto end = Clock::now() + time;;) {
       Spread spread;
-      for (Node* node : stage_.serving) {
-        const Completion read = co_await CallOnStage(stage_, *node, "read", key, none);
+      for (Node* node : rehearsed_.serving) {
+        const Completion read = co_await CallOnStage(rehearsed_, *node, "read", key, none);
         if (read.outcome != Outcome::kOk) continue;
         if (read.value == value) ++spread.showing;
         if (read.value != value) spread.apart = true;
@@ -70,15 +71,15 @@ class RestartTrial {
 
   asio::awaitable<bool> ServesAsBefore(const char* key) {
     const bool never = false;
-    const int64_t limit = stage_.plan.target->start_timeout;
+    const int64_t limit = rehearsed_.plan.target->start_timeout;
     std::vector<Node*> waiting;
     try {
-      waiting = co_await WaitUntilReady(stage_.cluster, stage_.store, limit, &never, false);
+      waiting = co_await WaitUntilReady(rehearsed_.cluster, rehearsed_.store, limit, &never, false);
     } catch (const std::runtime_error&) {
       co_return false;  // A server has exited, which the caller sees.
     }
     if (!waiting.empty()) co_return false;
-    const Node* const writer = co_await AwaitWriter(stage_, key);
+    const Node* const writer = co_await AwaitWriter(rehearsed_, key);
     if (writer == nullptr) co_return false;
     const Spread spread = co_await AwaitSpread(key, before_, kLongestCatchUp);
     co_return Reaches(spread, before_) && AllRun();
@@ -86,9 +87,9 @@ class RestartTrial {
 
   /// A server may wait for its peers before it listens, so the wait is short.
   asio::awaitable<void> StartAhead(Node& node) {
-    co_await stage_.store.Start(node);
+    co_await rehearsed_.store.Start(node);
     for (const auto end = Clock::now() + kLongestLead; node.Running() && Clock::now() < end;) {
-      const bool ready = co_await stage_.store.Ready(node);
+      const bool ready = co_await rehearsed_.store.Ready(node);
       if (ready) break;
       co_await Sleep(kBetweenLooks);
     }
@@ -96,33 +97,33 @@ class RestartTrial {
 
   asio::awaitable<void> RestartAll() {
     const std::function<asio::awaitable<void>(Node&)> stop = [this](Node& node) {
-      return stage_.store.Stop(node, kGrace);
+      return rehearsed_.store.Stop(node, kGrace);
     };
-    co_await ForEachNode(stage_.cluster, stop);
+    co_await ForEachNode(rehearsed_.cluster, stop);
     co_await StartAhead(first_);
-    for (const auto& node : stage_.cluster.nodes()) {
-      if (node.get() != &first_) co_await stage_.store.Start(*node);
+    for (const auto& node : rehearsed_.cluster.nodes()) {
+      if (node.get() != &first_) co_await rehearsed_.store.Start(*node);
     }
   }
 
   asio::awaitable<void> RestartWithoutFirst() {
-    co_await stage_.store.Stop(last_, kGrace);
-    co_await stage_.store.Stop(first_, kGrace);
+    co_await rehearsed_.store.Stop(last_, kGrace);
+    co_await rehearsed_.store.Stop(first_, kGrace);
     co_await StartAhead(last_);
     co_await Sleep(kToGiveUp);  // A server may listen before it tries to join.
-    co_await stage_.store.Start(first_);
+    co_await rehearsed_.store.Start(first_);
   }
 
-  const RehearsedStore& stage_;
+  const RehearsedStore& rehearsed_;
   Node &first_, &last_;
   Spread before_;
 };
 
 }  // namespace
 
-asio::awaitable<void> TryRestarts(const RehearsedStore& stage, bool keeps_data, bool without_first,
-                                  Comeback* result) {
-  RestartTrial trial(stage);
+asio::awaitable<void> TryRestarts(const RehearsedStore& rehearsed, bool keeps_data,
+                                  bool without_first, Comeback* result) {
+  RestartTrial trial(rehearsed);
   *result = co_await trial.Run(keeps_data, without_first);
 }
 

@@ -17,7 +17,7 @@ enum class Comeback : uint8_t {
 
 /// Stops all nodes cleanly, and starts them again. If `without_first`, it then restarts the last
 /// node while the first one is down. The file must have the rules of its reads and writes.
-asio::awaitable<void> TryRestarts(const RehearsedStore& stage, bool keeps_data, bool without_first,
-                                  Comeback* result);
+asio::awaitable<void> TryRestarts(const RehearsedStore& rehearsed, bool keeps_data,
+                                  bool without_first, Comeback* result);
 
 }  // namespace cleave

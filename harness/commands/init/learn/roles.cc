@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 
 namespace cleave {
@@ -28,8 +29,7 @@ void LearnRoles(std::vector<ObservedCall>* calls, StoreLayout* layout) {
         .insert(call.answer.response.status);
   }
   std::map<std::string, NodeLayout*> nodes;
-  for (NodeLayout& node : layout->nodes)
-    nodes.emplace("n" + std::to_string(nodes.size() + 1), &node);
+  for (NodeLayout& node : layout->nodes) nodes.emplace(Format("n{}", nodes.size() + 1), &node);
   const auto is_foreign = [&](int status) {
     return LacksRoute(status) && !of_serving.contains(status);
   };

@@ -25,7 +25,7 @@ SeenResponses WithStatus(const SeenResponses& all, int status) {
 }
 
 SeenResponses BothLists(SeenResponses one, const SeenResponses& other) {
-  one.insert(one.end(), other.begin(), other.end());
+  one.append_range(other);
   return one;
 }
 

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/commands/init/learn/experiment.h"
 #include "harness/run/sleep.h"
 
@@ -59,7 +60,7 @@ struct RoleSign {
   }
 
   Json InFile() const {
-    if (!field.starts_with('$')) return field + PlainText(value) + "\\b";
+    if (!field.starts_with('$')) return Format("{}{}\\b", field, PlainText(value));
     return Json::object({{field, other_field.empty() ? value : Json(other_field)}});
   }
 };
@@ -86,7 +87,7 @@ std::vector<RoleSign> SignsOfRole(StatusPages& pages) {
 
 class FailoverTrial {
  public:
-  explicit FailoverTrial(const RehearsedStore& stage) : stage_(stage) {}
+  explicit FailoverTrial(const RehearsedStore& rehearsed) : rehearsed_(rehearsed) {}
 
   asio::awaitable<void> Run(Json* rules) {
     co_await AwaitWrite();
@@ -100,7 +101,7 @@ class FailoverTrial {
       if (!leaders.insert(leader).second) break;
       co_await leader->Kill();
       co_await AwaitLeader();
-      co_await stage_.store.Start(*leader);
+      co_await rehearsed_.store.Start(*leader);
       leader = co_await AwaitLeader();
       if (refuted_) rules->erase("expect");
       if (leader == nullptr) co_return;
@@ -121,18 +122,18 @@ class FailoverTrial {
   asio::awaitable<void> Look() {
     co_await Sleep(kBetweenLooks);
     pages_.clear();
-    for (Node* node : stage_.serving) {
+    for (Node* node : rehearsed_.serving) {
       if (!node->Running()) continue;
       const ProbeAnswer answer =
-          co_await stage_.store.Ask(stage_.store.file().leader, *node, kUsualProbeTimeout);
+          co_await rehearsed_.store.Ask(rehearsed_.store.file().leader, *node, kUsualProbeTimeout);
       pages_[node] = FieldsOfStatus(answer.yes() ? answer.output : "");
     }
   }
 
   /// Each write has its own key, because a store may refuse a second one.
   asio::awaitable<Node*> AwaitWrite() {
-    const std::string key = "k" + std::to_string(++keys_);
-    co_return co_await AwaitWriter(stage_, key);
+    const std::string key = Format("k{}", ++keys_);
+    co_return co_await AwaitWriter(rehearsed_, key);
   }
 
   /// Keeps the signs that mark one node twice in a row, once the store takes writes again.
@@ -175,7 +176,7 @@ class FailoverTrial {
     terms_ = kept;
   }
 
-  const RehearsedStore& stage_;
+  const RehearsedStore& rehearsed_;
   int keys_ = 0;
   bool refuted_ = false;  // the store took writes, and no sign marked a node
   StatusPages pages_;
@@ -185,8 +186,8 @@ class FailoverTrial {
 
 }  // namespace
 
-asio::awaitable<void> LearnStatusPage(const RehearsedStore& stage, Json* rules) {
-  FailoverTrial trial(stage);
+asio::awaitable<void> LearnStatusPage(const RehearsedStore& rehearsed, Json* rules) {
+  FailoverTrial trial(rehearsed);
   co_await trial.Run(rules);
 }
 

@@ -7,6 +7,6 @@ namespace cleave {
 
 /// The file's "leader" must be the bare request for the page. `rules` gets its "expect" and "term",
 /// as far as the failovers confirm them. It kills and restarts nodes.
-asio::awaitable<void> LearnStatusPage(const RehearsedStore& stage, Json* rules);
+asio::awaitable<void> LearnStatusPage(const RehearsedStore& rehearsed, Json* rules);
 
 }  // namespace cleave

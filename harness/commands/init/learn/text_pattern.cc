@@ -7,6 +7,7 @@
 #include <set>
 
 #include "harness/base/base64.h"
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 
 namespace cleave {
@@ -57,9 +58,9 @@ std::string EitherOfTexts(const std::set<std::string>& texts, NumbersAs numbers,
   constexpr size_t kMostForms = 4;
   std::set<std::string> forms;
   for (const std::string& text : texts) forms.insert(PatternOfPieces(PiecesOfText(text, numbers)));
-  if (forms.size() == 1) return "^" + *forms.begin() + "$";
+  if (forms.size() == 1) return Format("^{}$", *forms.begin());
   if (forms.size() > std::min(kMostForms, examples / 2)) return "";
-  return "^(?:" + Join({forms.begin(), forms.end()}, "|") + ")$";
+  return Format("^(?:{})$", Join({forms.begin(), forms.end()}, "|"));
 }
 
 std::string FrameOfTexts(const std::set<std::string>& texts, NumbersAs numbers) {
@@ -71,7 +72,7 @@ std::string FrameOfTexts(const std::set<std::string>& texts, NumbersAs numbers) 
   const PatternPieces ending = CommonEnding(all);
   if (!HasSteadyWord(beginning) && !HasSteadyWord(ending)) return "";
   if (std::ranges::all_of(all, &PatternPieces::empty)) return "";
-  return "(?s)^" + PatternOfPieces(beginning) + ".*" + PatternOfPieces(ending) + "$";
+  return Format("(?s)^{}.*{}$", PatternOfPieces(beginning), PatternOfPieces(ending));
 }
 
 }  // namespace

@@ -61,7 +61,7 @@ std::vector<SeenPlace> PossiblePlaces(const SeenResponses& values, const SeenRes
     if (text == read.value && !has_messages) whole.push_back({path});
     AddPlacesInText(values, {path}, &within);
   }
-  whole.insert(whole.end(), within.begin(), within.end());
+  whole.append_range(within);
   return whole;
 }
 
@@ -90,7 +90,7 @@ bool SeenPlace::Finds(const SeenResponse& read) const {
 std::optional<SeenPlace> PlaceOfValues(const ResponseEvidence& evidence) {
   if (evidence.values.empty()) return std::nullopt;
   SeenResponses others = evidence.misses;
-  others.insert(others.end(), evidence.absences.begin(), evidence.absences.end());
+  others.append_range(evidence.absences);
   std::optional<SeenPlace> best;
   std::pair<ptrdiff_t, ptrdiff_t> best_score;
   for (const SeenPlace& place : PossiblePlaces(evidence.values, others)) {

@@ -1,11 +1,11 @@
 // See compose_service.h.
 #include "harness/commands/init/stack/compose_service.h"
 
-#include <format>
 #include <ranges>
 #include <set>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/user_text.h"
 
@@ -22,11 +22,11 @@ void ReadImageOfService(const ComposeModel& model, ComposeService* service) {
                         other["image"] == At(service->json, "image");
     if (!other.contains("build") || (name != service->name && !shares)) continue;
     const Json& build = other["build"];
-    const std::string place = std::format("/services/{}/build", name);
+    const std::string place = Format("/services/{}/build", name);
     std::map<std::string, std::string> arguments;
     for (const auto& [key, value] : At(build, "args").items()) {
       if (!value.is_string()) continue;
-      const std::string own = std::format("{}/args/{}", place, key);
+      const std::string own = Format("{}/args/{}", place, key);
       arguments[key] =
           model.IsWritten(own) ? value.get<std::string>() : kMarkOfPlace + own + kMarkOfPlace;
     }
@@ -45,7 +45,7 @@ void ReadImageOfService(const ComposeModel& model, ComposeService* service) {
 
 void ReadFilesOfService(const ComposeModel& model, ComposeService* service) {
   for (const auto& [index, volume] : ListAt(service->json, "volumes").items()) {
-    const std::string place = std::format("{}/volumes/{}", service->place, index);
+    const std::string place = Format("{}/volumes/{}", service->place, index);
     const fs::path there = (fs::path(TextAt(volume, "target")) / "").parent_path();
     // A path of the Dockerfile is no secret, even if a variable names it too.
     ComposeService::File file = {.named = model.IsWritten(place + "/target") ||
@@ -62,7 +62,7 @@ void ReadFilesOfService(const ComposeModel& model, ComposeService* service) {
   }
   for (const std::string kind : {"secrets", "configs"}) {
     for (const Json& used : ListAt(service->json, kind)) {
-      const std::string name = used["source"], place = std::format("/{}/{}", kind, name);
+      const std::string name = used["source"], place = Format("/{}/{}", kind, name);
       const Json& origin = model.json[kind][name];
       const fs::path there =
           fs::path(kind == "secrets" ? "/run/secrets" : "/") / TextAt(used, "target", name);
@@ -73,7 +73,7 @@ void ReadFilesOfService(const ComposeModel& model, ComposeService* service) {
       } else if (origin.contains("environment")) {
         service->files[there] = {"", "/environment/" + TextAt(origin, "environment")};
       } else {
-        service->unused.push_back("the external " + name);
+        service->unused.push_back(Format("the external {}", name));
       }
     }
   }
@@ -103,7 +103,7 @@ ComposeService ReadComposeService(const ComposeModel& model, const std::string& 
   service.folder.source = folder;
   ReadImageOfService(model, &service);
   const auto add = [&](const std::string& key, const std::vector<std::string>& of_image) {
-    const std::string place = service.place + "/" + key;
+    const std::string place = Format("{}/{}", service.place, key);
     if (!At(service.json, key).is_array()) return service.command.push_back({of_image});
     service.command.push_back({service.json[key], model.IsWritten(place) ? "" : place});
   };

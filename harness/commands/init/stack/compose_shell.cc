@@ -4,10 +4,10 @@
 #include <re2/re2.h>
 #include <unistd.h>
 
-#include <format>
 #include <ranges>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/shell_word.h"
 #include "harness/base/text.h"
@@ -51,7 +51,7 @@ std::string PathInDraft(const fs::path& path, const Draft& draft, Json* role) {
 }
 
 void NoteDifference(const std::string& service, const std::string& words, Draft* draft) {
-  const std::string text = std::format("{}: {}", service, words);
+  const std::string text = Format("{}: {}", service, words);
   if (!std::ranges::contains(draft->notes, text)) draft->json["differences"].push_back(text);
   draft->Note(text);
 }
@@ -68,7 +68,7 @@ std::string ComposeShell::Word(const std::string& text, Json* role) const {
   for (const auto [index, range] : text | std::views::split(kMarkOfPlace) | std::views::enumerate) {
     const std::string part(std::from_range, range);
     if (part.empty()) continue;
-    word += index % 2 == 0 ? ShellWordInDraft(part) : "\"$" + Variable(part, role) + '"';
+    word += index % 2 == 0 ? ShellWordInDraft(part) : Format("\"${}\"", Variable(part, role));
   }
   return word.empty() ? "''" : word;
 }
@@ -92,7 +92,8 @@ std::vector<std::string> ComposeShell::Enter(const ComposeService& service, Json
     const bool fits = shown.empty() || (!is_directory(shown) && !file.source.empty());
     if (!named || !fits || (shown.empty() && !MakeRoomOnNode(there, &draft))) {
       const std::string name = named ? there.string() : "a path from a variable";
-      NoteDifference(service.name, name + " does not have the files of the container.", &draft);
+      NoteDifference(service.name, Format("{} does not have the files of the container.", name),
+                     &draft);
       continue;
     }
     const std::string path = ShellWordInDraft(there);
@@ -101,14 +102,14 @@ std::vector<std::string> ComposeShell::Enter(const ComposeService& service, Json
     if (!file.source.empty()) {
       const bool copy =
           file.copied && shown.empty() && !LiesIn(service.image.folder, there.native());
-      steps.push_back(
-          std::format("{} {} {}", copy ? "cp -RfT" : "ln -sfT", Path(file, role), path));
+      steps.push_back(Format("{} {} {}", copy ? "cp -RfT" : "ln -sfT", Path(file, role), path));
       linked[there] = file.source;
     } else if (!file.place.empty()) {
-      steps.push_back(std::format("printf %s \"${}\" > {}", Variable(file.place, role), path));
+      steps.push_back(Format("printf %s \"${}\" > {}", Variable(file.place, role), path));
     }
   }
-  if (service.folder.source != draft.folder) steps.push_back("cd " + Path(service.folder, role));
+  if (service.folder.source != draft.folder)
+    steps.push_back(Format("cd {}", Path(service.folder, role)));
   // A Dockerfile often makes its scripts executable itself.
   for (const ComposeService::Words& part : service.command) {
     if (part.words.empty() || !part.place.empty() || !part.words[0].contains('/')) continue;
@@ -126,7 +127,7 @@ std::string ComposeShell::Line(const ComposeService& service, bool own_role, Jso
   std::vector<std::string> steps = Enter(service, role), words;
   const auto add_from = [&](const std::string& place) {
     if (!words.empty()) steps.push_back("set -- " + Join(words, " "));
-    steps.push_back(std::format(R"(eval "set -- \"\$@\" ${}")", Variable(place, role)));
+    steps.push_back(Format(R"(eval "set -- \"\$@\" ${}")", Variable(place, role)));
     words = {"\"$@\""};
   };
   if (!own_role) words = {"-i", "PATH=\"$PATH\"", "HOME=\"$HOME\""};
@@ -139,7 +140,7 @@ std::string ComposeShell::Line(const ComposeService& service, bool own_role, Jso
     } else if (own_role && !MayLookLikePlaceholder(value) && !value.contains(kMarkOfPlace)) {
       (*role)["environment"][name] = value;
     } else {
-      words.push_back(Word(std::format("{}={}", name, value), role));
+      words.push_back(Word(Format("{}={}", name, value), role));
     }
   }
   const std::string variables = service.place + "/environment";
@@ -150,9 +151,9 @@ std::string ComposeShell::Line(const ComposeService& service, bool own_role, Jso
     RE2::PartialMatch(TextAt(service.json["environment"], name), R"(^[\w+]+://[^/]*@([\w.-]+))",
                       &host);
     if (!logins.contains(host)) continue;
-    words.push_back(std::format(R"({0}="${{{1}%%://*}}://{2}${{{1}##*@}}")", ShellWordInDraft(name),
-                                Variable(variables + "/" + name, role), logins.at(host)));
-    NoteDifference(service.name, name + " has the login of Cleave's server.", &draft);
+    words.push_back(Format(R"({0}="${{{1}%%://*}}://{2}${{{1}##*@}}")", ShellWordInDraft(name),
+                           Variable(Format("{}/{}", variables, name), role), logins.at(host)));
+    NoteDifference(service.name, Format("{} has the login of Cleave's server.", name), &draft);
   }
   const bool sets_variables = !words.empty();
   for (const ComposeService::Words& part : service.command) {
@@ -167,14 +168,14 @@ Json ComposeShell::Start(const ComposeService& service, Json* role) const {
   const std::string line = Line(service, true, role);
   const std::vector<std::string> words = service.Command();
   const auto quoted = words | std::views::transform(ShellWordInDraft);
-  const bool plain = line == "exec " + Join({quoted.begin(), quoted.end()}, " ") &&
+  const bool plain = line == Format("exec {}", Join({quoted.begin(), quoted.end()}, " ")) &&
                      std::ranges::none_of(words, MayLookLikePlaceholder);
   return plain ? Json(words) : Json::array({"bash", "-c", line});
 }
 
 std::string ComposeShell::Setup(const ComposeService& service, const std::string& words,
                                 Json* role) const {
-  return std::format("({}{})", Line(service, false, role), words);
+  return Format("({}{})", Line(service, false, role), words);
 }
 
 }  // namespace cleave

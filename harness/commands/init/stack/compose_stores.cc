@@ -3,9 +3,8 @@
 
 #include <re2/re2.h>
 
-#include <format>
-
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
@@ -76,7 +75,7 @@ std::string SettingsOfPostgres(std::vector<std::string>* words) {
   std::string commands, name, value;
   std::erase_if(*words, [&](const std::string& word) {
     if (!RE2::FullMatch(word, kSetting, &name, &value)) return word == "postgres" || word == "-c";
-    commands += " -c " + ShellWordInDraft(std::format("ALTER SYSTEM SET {} = '{}'", name, value));
+    commands += " -c " + ShellWordInDraft(Format("ALTER SYSTEM SET {} = '{}'", name, value));
     return true;
   });
   return commands;
@@ -90,13 +89,13 @@ std::string FirstStartOfSql(ComposeService* service, const std::string& family,
   first.image.environment = service->image.environment;
   first.folder.source = shell.draft.folder;
   (*next)["environment"]["CLEAVE_IMAGES"] = "{cleave_images}";
-  std::string words = std::format(
-      R"( "$CLEAVE_IMAGES"/first_start.sh {0} {{{1}.host}} {{{1}.user}})", family, service->name);
+  std::string words = Format(R"( "$CLEAVE_IMAGES"/first_start.sh {0} {{{1}.host}} {{{1}.user}})",
+                             family, service->name);
   first.command = {{{"bash"}}};
   for (const auto& [there, file] : std::exchange(service->files, {})) {
     if (LiesIn(there, kFirstScripts) && !file.source.empty()) {
-      words += std::format(" {} {}", shell.Path(file, next),
-                           ShellWordInDraft(there.lexically_relative(kFirstScripts)));
+      words += Format(" {} {}", shell.Path(file, next),
+                      ShellWordInDraft(there.lexically_relative(kFirstScripts)));
     } else {
       (LiesIn(there, "/run") ? first : *service).files[there] = file;
     }
@@ -123,9 +122,8 @@ Json RoleOfStore(ComposeService service, ComposeShell* shell, std::vector<std::s
   }
   if (postgres && service.command.back().place.empty()) {
     if (const std::string settings = SettingsOfPostgres(&words); !settings.empty()) {
-      setup->push_back(
-          std::format("psql -Xq -h {{{}.host}} -U postgres{} -c 'SELECT pg_reload_conf()'",
-                      service.name, settings));
+      setup->push_back(Format("psql -Xq -h {{{}.host}} -U postgres{} -c 'SELECT pg_reload_conf()'",
+                              service.name, settings));
     }
   }
   if (image.family == KnownImage::kRedis || image.family == KnownImage::kValkey) {
@@ -138,8 +136,8 @@ Json RoleOfStore(ComposeService service, ComposeShell* shell, std::vector<std::s
   }
   if (image.login != nullptr) shell->logins[service.name] = image.login;
 
-  shell->draft.Note(std::format("{}: Cleave starts the installed {} in place of the image.",
-                                service.name, target));
+  shell->draft.Note(
+      Format("{}: Cleave starts the installed {} in place of the image.", service.name, target));
   if (!words.empty()) service.unused.emplace_back("the options of its command");
   for (const auto& [there, file] : service.files) {
     if (role.contains("target") && !file.place.empty())
@@ -152,7 +150,7 @@ Json RoleOfStore(ComposeService service, ComposeShell* shell, std::vector<std::s
     if (its_own && !(sql && RE2::FullMatch(name, kUsedVariable))) service.unused.push_back(name);
   }
   if (!service.unused.empty())
-    NoteDifference(service.name, "not used: " + Join(service.unused) + ".", &shell->draft);
+    NoteDifference(service.name, Format("not used: {}.", Join(service.unused)), &shell->draft);
   return role;
 }
 

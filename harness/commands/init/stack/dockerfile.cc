@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/json.h"
 #include "harness/base/suggest.h"
 #include "harness/base/text.h"
@@ -97,7 +98,7 @@ struct DockerReader {
     if (verb == "COPY" || verb == "ADD") Copy(words, from, &stage);
     if (verb != "ENV") return;
     if (std::string name, value; RE2::FullMatch(rest, R"(([^\s=]+)\s+(.*))", &name, &value))
-      words = {name + "=" + ExpandedByDocker(value, known)};
+      words = {Format("{}={}", name, ExpandedByDocker(value, known))};
     for (const std::string& pair : words)
       stage.environment[pair.substr(0, pair.find('='))] = pair.substr(pair.find('=') + 1);
   }
@@ -143,7 +144,7 @@ DockerStage ReadDockerStage(std::string text, const std::string& target, const f
   }
   const DockerStage* const stage =
       reader.Find(target.empty() ? std::to_string(reader.stages.size() - 1) : target);
-  if (stage == nullptr) throw UsageError("its Dockerfile has no stage " + target);
+  if (stage == nullptr) throw UsageError(Format("its Dockerfile has no stage {}", target));
   return *stage;
 }
 

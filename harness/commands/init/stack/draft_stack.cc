@@ -3,12 +3,13 @@
 
 #include <re2/re2.h>
 
-#include <format>
 #include <ranges>
 
 #include "harness/base/child_process.h"
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
+#include "harness/base/status.h"
 #include "harness/base/suggest.h"
 #include "harness/base/user_text.h"
 #include "harness/base/words.h"
@@ -28,17 +29,18 @@ int64_t ReplicasOfService(const Json& service) {
 
 /// Cleave runs no containers. A service that is built is the user's own, and its program may only
 /// have to be built or installed.
-std::string WhyServiceCannotRun(const ComposeService& service) {
+Status CheckServiceCanRun(const ComposeService& service) {
   const std::vector<std::string> words = service.Command();
   if (words.empty() || words[0].starts_with('-'))
-    return service.built ? "its program is that of its base image"
-                         : "only its image has its program";
+    return std::unexpected(service.built ? "its program is that of its base image"
+                                         : "only its image has its program");
   const bool found =
       !words[0].contains('/')
           ? !FindUserProgram(words[0]).empty() ||
                 exists(service.folder.source / "node_modules/.bin" / words[0])
           : exists(service.folder.source / words[0]) || exists(service.Source(words[0]));
-  return found || service.built ? "" : "its program is not on this machine";
+  if (found || service.built) return {};
+  return std::unexpected("its program is not on this machine");
 }
 
 class ComposeDraft {
@@ -56,14 +58,14 @@ class ComposeDraft {
     for (const std::string& name : without) {
       if (!all.contains(name)) Fail(UnknownWord("service in --without", name, names));
     }
-    if (!model_.warnings.empty()) draft_.Note("Compose says: " + model_.warnings);
+    if (!model_.warnings.empty()) draft_.Note(Format("Compose says: {}", model_.warnings));
     for (const auto& service : At(model_.written, "services").items()) {
       if (!all.contains(service.key()))
-        draft_.Note(service.key() + " is left out, as Compose does without its profile.");
+        draft_.Note(Format("{} is left out, as Compose does without its profile.", service.key()));
     }
     for (const std::string& name : names) {
       if (ReplicasOfService(all[name]) == 0) {
-        draft_.Note(name + " is left out, because it has no replicas.");
+        draft_.Note(Format("{} is left out, because it has no replicas.", name));
       } else if (std::ranges::contains(without, name)) {
         NoteDifference(name, "it is left out by --without.", &draft_);
       } else {
@@ -71,7 +73,8 @@ class ComposeDraft {
       }
     }
     while (!waiting_.empty()) AddCommand(waiting_.begin()->first);
-    if (roles_.empty()) Fail("no service is left to test.\n  " + Join(draft_.notes, "\n  "));
+    if (roles_.empty())
+      Fail(Format("no service is left to test.\n  {}", Join(draft_.notes, "\n  ")));
     if (!setup_.empty()) AddRole("setup", {{"start", {"sleep", "infinity"}}});
     if (!draft_.json.contains("serves")) draft_.json["serves"] = roles_.begin().key();
     draft_.json["roles"] = roles_;
@@ -79,7 +82,7 @@ class ComposeDraft {
 
  private:
   [[noreturn]] void Fail(const std::string& words) const {
-    throw UsageError(shell_.file + ": " + words);
+    throw UsageError(Format("{}: {}", shell_.file, words));
   }
 
   void Choose(const std::string& name) try {
@@ -90,14 +93,14 @@ class ComposeDraft {
         !role.is_null()) {
       roles_[name] = role;
       if (ReplicasOfService(service.json) > 1) NoteDifference(name, "it has one node.", &draft_);
-    } else if (const std::string why = WhyServiceCannotRun(service); why.empty()) {
+    } else if (const Status runs = CheckServiceCanRun(service); runs) {
       waiting_.emplace(name, service);
     } else {
-      NoteDifference(name, std::format("it is left out, because {}.", why_not_[name] = why),
+      NoteDifference(name, Format("it is left out, because {}.", why_not_[name] = runs.error()),
                      &draft_);
     }
   } catch (const UsageError& error) {
-    Fail(std::format("{}: {}", name, error.what()));
+    Fail(Format("{}: {}", name, error.what()));
   }
 
   bool IsJob(const std::string& name) const {
@@ -115,14 +118,16 @@ class ComposeDraft {
       AddCommand(needed);
       if (!why_not_.contains(needed) || At(how, "required") == false) continue;
       Fail(
-          std::format("{0} needs {1}, which Cleave cannot run, because {2}. Give {1} a command "
-                      "that runs on this machine, or use --without {1} or --without {0}",
-                      name, needed, why_not_.at(needed)));
+          Format("{0} needs {1}, which Cleave cannot run, because {2}. Give {1} a command "
+                 "that runs on this machine, or use --without {1} or --without {0}",
+                 name, needed, why_not_.at(needed)));
     }
-    draft_.Note(name + ": its command runs on this machine, without its image. Install what it " +
-                "needs, and activate its environment.");
+    draft_.Note(
+        Format("{}: its command runs on this machine, without its image. Install what it needs, "
+               "and activate its environment.",
+               name));
     if (!service.unused.empty())
-      NoteDifference(name, "not used: " + Join(service.unused) + ".", &draft_);
+      NoteDifference(name, Format("not used: {}.", Join(service.unused)), &draft_);
     NoteSharedVolumes(service);
     if (IsJob(name)) {
       draft_.Note(name + R"( ends by itself, so it is part of a "setup".)");
@@ -158,7 +163,8 @@ class ComposeDraft {
   void AddPort(const ComposeService& service, Json* role) {
     for (const std::string key : {"ports", "expose"}) {
       for (const auto& [index, entry] : ListAt(service.json, key).items()) {
-        const std::string list = service.place + "/" + key, own = list + "/" + index;
+        const std::string list = Format("{}/{}", service.place, key),
+                          own = Format("{}/{}", list, index);
         int port = entry.is_object() ? entry.value("target", 0) : 0;
         if (entry.is_string())
           RE2::FullMatch(std::string(entry), R"((\d+)(?:-\d+)?(?:/tcp)?)", &port);
@@ -199,7 +205,8 @@ int ReadVariablesOfProcfile(const fs::path& file, Draft* draft) {
     draft->json["env_file"] = {{"foreman", file.lexically_relative(draft->folder)}};
   for (const auto& [name, value] : ParseDotEnv(text)) {
     if (!variables.contains(name))
-      draft->Note(name + " in .env is not set, because foreman reads only lines NAME=VALUE.");
+      draft->Note(
+          Format("{} in .env is not set, because foreman reads only lines NAME=VALUE.", name));
   }
   variables.emplace("PORT", EnvironmentVariable("PORT"));
   int port = 0;
@@ -223,10 +230,10 @@ void DraftFromProcfile(const fs::path& file, Draft* draft) {
   Json roles = Json::object(), web, setup;
   for (const auto& [i, name] : std::views::enumerate(lines.names)) {
     std::string line = lines.commands[i];
-    if (line.contains('{')) line = "eval " + ShellWordInDraft(line);
+    if (line.contains('{')) line = Format("eval {}", ShellWordInDraft(line));
     if (exists(folder / "package.json")) line.insert(0, R"(PATH="$PWD/node_modules/.bin:$PATH"; )");
     if (folder != draft->folder)
-      line.insert(0, std::format("cd {} || exit; ", PathInDraft(folder, *draft, &draft->json)));
+      line.insert(0, Format("cd {} || exit; ", PathInDraft(folder, *draft, &draft->json)));
     const int64_t port = first_port + kPortsOfLine * i;
     Json role = {{"nodes", 1}, {"start", {"sh", "-c", line}}};
     role["environment"]["PORT"] = name == "web" ? "{port}" : std::to_string(port);
@@ -235,7 +242,8 @@ void DraftFromProcfile(const fs::path& file, Draft* draft) {
   }
   // It may need any of the others, such as a database.
   if (!web.is_null()) roles["web"] = web;
-  if (roles.empty()) throw UsageError(file.string() + " has no process that keeps running");
+  if (roles.empty())
+    throw UsageError(Format("{} has no process that keeps running", file.string()));
   if (!setup.is_null()) {
     roles.back()["setup"] = setup["start"];
     draft->Note(R"(release ends by itself, so it is a "setup".)");

@@ -4,6 +4,7 @@
 #include <iostream>
 
 #include "harness/base/environment.h"
+#include "harness/base/format.h"
 #include "harness/commands/doctor/rehearsal.h"
 #include "harness/commands/init/draft_file.h"
 #include "harness/commands/init/stack/draft_stack.h"
@@ -41,7 +42,7 @@ int InitStack(const std::string& name, const ReadmeCommands& commands,
   const std::string file = name + ".json";
   RequireFreeName(file);
   const Draft draft = DraftOfStack(name, commands);
-  for (const std::string& note : draft.notes) std::cout << Wrapped("note:  " + note + "\n");
+  for (const std::string& note : draft.notes) std::cout << Wrapped(Format("note:  {}\n", note));
   AssumeDescriptionFile(file, draft.json);
   const Plan plan = plan_of(file);
   // `cleave install` needs the file if a store is missing.

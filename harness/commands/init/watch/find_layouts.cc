@@ -9,6 +9,7 @@
 #include <iostream>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 #include "harness/base/suggest.h"
 #include "harness/base/user_text.h"
@@ -40,9 +41,9 @@ void RequireNoWorkers(const SeenStart& seen, const std::filesystem::path& procfi
   for (const SeenServer& server : seen.servers) workers.erase(seen.programs[server.program].line);
   if (workers.empty()) return;
   throw UsageError(
-      procfile.string() + ": " + ReadProcfile(procfile).names.at(*workers.begin()) +
-      " keeps running but listens on no port, so it is no server of a store. Leave out --write, "
-      "--read and --client, and `init` gives each line a role");
+      Format("{}: {} keeps running but listens on no port, so it is no server of a store. Leave "
+             "out --write, --read and --client, and `init` gives each line a role",
+             procfile.string(), ReadProcfile(procfile).names.at(*workers.begin())));
 }
 
 /// A run keeps a server's output in a log of its own, so a single command needs no such folder.
@@ -66,7 +67,7 @@ std::vector<int> PortsInAddresses(const std::string& line) {
 }
 
 bool NamesPort(const std::string& text, int port) {
-  return RE2::PartialMatch(text, "(^|\\D)" + std::to_string(port) + "($|\\D)");
+  return RE2::PartialMatch(text, Format("(^|\\D){}($|\\D)", port));
 }
 
 /// The ports of a server that the user has named.
@@ -74,7 +75,8 @@ std::vector<int> NamedPorts(const SeenServer& server, const ReadmeCommands& comm
   std::vector<int> named;
   for (const int port : server.ports) {
     const bool given = std::ranges::contains(commands.ports, port);
-    const std::string clients = Join({commands.write, commands.read, commands.client});
+    const std::string clients =
+        Format("{}, {}, {}", commands.write, commands.read, commands.client);
     if (commands.ports.empty() ? NamesPort(clients, port) : given) named.push_back(port);
   }
   return named;
@@ -234,8 +236,8 @@ WatchedLines LinesToWatch(const ReadmeCommands& commands) {
   if (!listed) watched.variables = DotEnvOfProject();
   std::vector<std::string>& lines = watched.lines;
   if (watched.ports.empty())
-    watched.ports = PortsInAddresses(
-        Join({commands.write, commands.read, commands.remove, commands.status, commands.client}));
+    watched.ports = PortsInAddresses(Format("{}, {}, {}, {}, {}", commands.write, commands.read,
+                                            commands.remove, commands.status, commands.client));
   if (lines.size() == 1 && !commands.ports.empty() &&
       RE2::PartialMatch(lines[0], R"((^|[^$])\{(port|id|node)\}|\$\{?PORT\b)")) {
     lines.resize(commands.ports.size(), std::string(lines[0]));
@@ -262,7 +264,7 @@ WatchedLines LinesToWatch(const ReadmeCommands& commands) {
     RE2::GlobalReplace(&line, R"(^\{dir\}/)", "./");
     RE2::GlobalReplace(&line, R"(^\{home\}/)", "~/");
     if (!listed || (has_ports && RE2::PartialMatch(line, R"(\$\{?PORT\b)")))
-      line.insert(0, "export PORT=" + port + "; ");
+      line.insert(0, Format("export PORT={}; ", port));
   }
   return watched;
 }
@@ -287,7 +289,7 @@ std::vector<StoreLayout> FindLayouts(const ReadmeCommands& commands, WatchedLine
     RequireNoWorkers(seen, commands.procfile);
 
   std::vector<StoreLayout> layouts;
-  if (WhyNotStarted(seen, watched).empty()) {
+  if (CheckStarted(seen, watched)) {
     for (const auto& script : WaysToStart(seen, watched, commands.setup.empty()))
       layouts.push_back(LayoutOfServers(seen, commands, watched, script));
     const bool direct = std::ranges::all_of(seen.servers, is_of_line, &SeenServer::program);
@@ -302,7 +304,7 @@ std::vector<StoreLayout> FindLayouts(const ReadmeCommands& commands, WatchedLine
       "only one server, and remove no data.");
   if (!of_lines.empty()) layouts.push_back(typed);
   if (!layouts.empty()) return layouts;
-  throw UsageError(WhyNotStarted(seen, watched));
+  throw UsageError(CheckStarted(seen, watched).error_or(""));
 }
 
 }  // namespace cleave

@@ -7,6 +7,8 @@
 
 #include "harness/base/environment.h"
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
+#include "harness/base/split.h"
 #include "harness/project/script/script_secrets.h"
 #include "harness/record/logins/secrets.h"
 #include "targets/common/programs.h"
@@ -43,7 +45,7 @@ PortableWords::PortableWords(const SeenStart& seen, std::string typed, StoreLayo
     const auto has_name = [&own = name](const auto& secret) { return secret.second == own; };
     const bool taken = std::ranges::any_of(secrets_, has_name);
     if (inherited || !secrets_.contains(value))
-      secrets_[value] = taken ? name + "_" + std::to_string(secrets_.size()) : name;
+      secrets_[value] = taken ? Format("{}_{}", name, secrets_.size()) : name;
     AddSecret(value);
   }
 }
@@ -52,8 +54,7 @@ PortableWords::PortableWords(const SeenStart& seen, std::string typed, StoreLayo
 /// folder or one above it, so that counts only in a list to be searched, such as PYTHONPATH.
 bool PortableWords::LeadsToFilesOf(const SeenProgram& program, const std::string& name,
                                    const std::string& value) const {
-  std::istringstream places(value);
-  for (std::string place; std::getline(places, place, ':');) {
+  for (std::string& place : SplitAt(value, ':')) {
     if (place.ends_with("/*")) place.pop_back();  // as in CLASSPATH
     if (!place.starts_with('/') || LiesIn(program.executable, place)) continue;
     if (LiesIn(folder_, place) && !name.ends_with("PATH")) continue;
@@ -83,7 +84,8 @@ std::string PortableWords::Word(std::string text) {
     }
     if (!layout_.secrets.insert(name).second || inherited_.contains(name)) continue;
     setenv(name.c_str(), value.c_str(), 1);
-    layout_.notes.push_back("the file leaves out the secret " + name + ". Export it for each run.");
+    layout_.notes.push_back(
+        Format("the file leaves out the secret {}. Export it for each run.", name));
   }
   for (const auto& [path, name] : {std::pair(folder_, "{dir}"), {HomeOfUser(), "{home}"}}) {
     if (path == "/") continue;
@@ -125,12 +127,12 @@ std::vector<std::string> PortableWords::VariablesOf(const SeenProgram& program) 
       continue;
     }
     if (inherited || RE2::FullMatch(name, kOfLauncher)) {
-      const bool typed = RE2::PartialMatch(typed_, "\\b" + quoted + "=");
+      const bool typed = RE2::PartialMatch(typed_, Format("\\b{}=", quoted));
       const bool read = program.read_by_shim.contains(name) ||
                         RE2::PartialMatch(sources, R"((["']|env\.))" + quoted + "\\b");
       const bool of_paths = inherited && LeadsToFilesOf(program, name, value);
       if (!typed && !read && !of_paths) continue;
-      const std::string assignment = name + "=" + value;
+      const std::string assignment = Format("{}={}", name, value);
       if (inherited && !of_paths && !typed_.contains(assignment) && MayBeSecret(value, ports_))
         assignments_.emplace(assignment, name);
     }

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 
 namespace cleave {
@@ -33,9 +34,8 @@ ProgramKind KindOfServer(const SeenProgram& program, const std::set<int>& ports)
   if (program.content == 0) kind = {std::hash<std::string>()(ContentOfFile(program.executable))};
   const fs::path script = ScriptOfServer(program);
   if (std::error_code none; is_regular_file(script, none)) kind.script = ContentOfFile(script);
-  kind.names_own_port = std::ranges::any_of(ports, [&](int port) {
-    return RE2::PartialMatch(kind.script, "\\b" + std::to_string(port) + "\\b");
-  });
+  kind.names_own_port = std::ranges::any_of(
+      ports, [&](int port) { return RE2::PartialMatch(kind.script, Format("\\b{}\\b", port)); });
   std::erase_if(kind.script, [](char c) { return c >= '0' && c <= '9'; });
   return kind;
 }

@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/project/script/script_calls.h"
 #include "harness/project/script/script_secrets.h"
@@ -111,14 +112,16 @@ std::string NoteOnScript(const SeenStart& seen, const StartScript& script) {
       " A run cannot repeat the calls of a program that also starts servers or writes their "
       "files. ";
   if (script.keeps_data) {
-    return "each run restarts the servers from the data that your command has left." +
-           (incomplete
-                ? unrepeated + "If those set something only in memory, give them with --setup."
-                : "");
+    return Format(
+        "each run restarts the servers from the data that your command has left.{}",
+        incomplete ? unrepeated + "If those set something only in memory, give them with --setup."
+                   : "");
   }
   if (!incomplete) return "";
-  return "each run starts the servers without data." + unrepeated +
-         "If those form the cluster, give them with --setup.";
+  return Format(
+      "each run starts the servers without data.{}If those form the cluster, give them with "
+      "--setup.",
+      unrepeated);
 }
 
 }  // namespace cleave

@@ -7,6 +7,8 @@
 
 #include "harness/base/environment.h"
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
+#include "harness/base/split.h"
 #include "harness/base/words.h"
 #include "harness/commands/init/watch/portable_words.h"
 #include "harness/record/logins/secrets.h"
@@ -37,9 +39,10 @@ class StartTranscript {
     for (const std::string& line : setup) AddTypedCall(line);
     for (const int program : seen_.unfinished) {
       if (InNode(program) || StartsNode(program)) continue;
-      layout_.notes.push_back(Name(program) +
-                              " still ran, but did not listen. A run leaves it "
-                              "out, and anything that your command would have started after it.");
+      layout_.notes.push_back(
+          Format("{} still ran, but did not listen. A run leaves it out, and anything that your "
+                 "command would have started after it.",
+                 Name(program)));
     }
     NoteFailedServers();
     return layout_;
@@ -55,7 +58,7 @@ class StartTranscript {
                                [&](auto& node) { return seen_.Descends(node.program, program); });
   }
   std::string Name(int program) const {
-    return "`" + fs::path(seen_.programs[program].words.front()).filename().string() + "`";
+    return Format("`{}`", fs::path(seen_.programs[program].words.front()).filename().string());
   }
   /// A script's words stay out of the file, so they need no placeholders.
   std::string Word(const std::string& text) { return for_script_ ? text : words_.Word(text); }
@@ -74,8 +77,8 @@ class StartTranscript {
         return again.status == 0 && again.words == program.words;
       };
       if (std::ranges::any_of(seen_.programs, succeeds)) continue;  // The script polls.
-      layout_.notes.push_back("`" + Redact(Join(program.words, " ")) +
-                              "` has failed, so it is no node.");
+      layout_.notes.push_back(
+          Format("`{}` has failed, so it is no node.", Redact(Join(program.words, " "))));
     }
   }
 
@@ -90,9 +93,8 @@ class StartTranscript {
         used.insert(part.file.parent_path());
     }
     std::string path;
-    std::istringstream folders(EnvironmentVariable("PATH"));
-    for (std::string folder; std::getline(folders, folder, ':');) {
-      const bool is_usual = (":" + usual + ":").contains(":" + folder + ":");
+    for (const std::string& folder : SplitAt(EnvironmentVariable("PATH"), ':')) {
+      const bool is_usual = (Format(":{}:", usual)).contains(Format(":{}:", folder));
       if (used.erase(folder) > 0 && !is_usual) path += folder + ":";
     }
     return path.empty() ? "" : path + usual;
@@ -169,7 +171,7 @@ class StartTranscript {
     if (line.starts_with("curl ") && !std::ranges::contains(layout_.setup, kCurlThatMindsLogin))
       layout_.setup.push_back(kCurlThatMindsLogin);
     line = words_.Word(line);
-    layout_.setup.insert(layout_.setup.end(), {"until " + line, "do sleep 1; done"});
+    layout_.setup.insert(layout_.setup.end(), {Format("until {}", line), "do sleep 1; done"});
   }
 
   const SeenStart& seen_;
@@ -184,7 +186,7 @@ class StartTranscript {
 StoreLayout TranscribeStart(const SeenStart& seen, const std::vector<ChosenProgram>& nodes,
                             const std::vector<std::string>& lines,
                             const std::vector<std::string>& setup, bool for_script) {
-  const std::string typed = Join(lines, "\n") + "\n" + Join(setup, "\n");
+  const std::string typed = Format("{}\n{}", Join(lines, "\n"), Join(setup, "\n"));
   return StartTranscript(seen, nodes, typed, for_script).Write(setup);
 }
 

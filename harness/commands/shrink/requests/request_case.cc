@@ -1,6 +1,7 @@
 // See request_case.h.
 #include "harness/commands/shrink/requests/request_case.h"
 
+#include "harness/base/format.h"
 #include "harness/commands/shrink/by_role.h"
 #include "harness/commands/shrink/edits.h"
 
@@ -77,7 +78,7 @@ std::vector<std::vector<size_t>> KindsOfFaults(const Schedule& schedule) {
       (size == shapes.begin()->first ? kinds : later).push_back(numbers);
     }
   }
-  kinds.insert(kinds.end(), later.begin(), later.end());
+  kinds.append_range(later);
   return kinds;
 }
 
@@ -172,7 +173,7 @@ Json StepsOfCase(const RequestCase& one) {
   for (const ApiRequest& request : one.requests) {
     faults_before(request.at, request.step);
     if (one.timed && request.at - before >= kPause)
-      note(std::to_string((request.at - before) / kMillisecond) + " ms after the last request");
+      note(Format("{} ms after the last request", (request.at - before) / kMillisecond));
     if (request.kind != kBeginKind) before = request.at;
     steps.push_back({{"text", request.text}});
   }

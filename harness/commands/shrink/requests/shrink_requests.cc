@@ -4,6 +4,7 @@
 #include <iostream>
 
 #include "harness/base/consent.h"
+#include "harness/base/format.h"
 #include "harness/base/write_file.h"
 #include "harness/commands/shrink/edits.h"
 #include "harness/commands/shrink/outcome.h"
@@ -86,7 +87,7 @@ class RequestShrinker {
     if (const size_t at = summary.find(size); at != std::string::npos)
       summary.replace(at, size.size(), Words());
     if (copies > 1 && outcome.fresh.runs > 0)
-      summary += " It depends on timing, so each run sent " + std::to_string(copies) + " copies.";
+      summary += Format(" It depends on timing, so each run sent {} copies.", copies);
     const Json steps = StepsOfCase(best_);
     Json lines = Head(summary);
     lines.insert(lines.end(), steps.begin(), steps.end());
@@ -94,7 +95,7 @@ class RequestShrinker {
     const fs::path path =
         directory_.path() / fs::path("script" + TextAt(script, "suffix")).filename();
     ReplaceFile(path, TextAt(script, "text"));
-    result["summary"] = summary + " Script: " + path.string();
+    result["summary"] = Format("{} Script: {}", summary, path.string());
     result["script"] = path.filename().string();
     result["before"]["requests"] = suspect_requests_;
     result["after"]["requests"] = best_.requests.size();
@@ -105,7 +106,7 @@ class RequestShrinker {
     result["steps"] = Json::array();
     for (const Json& step : steps) {
       result["steps"].push_back(
-          Shorten(TextAt(step, "text", "(" + TextAt(step, "note") + ")"), 300));
+          Shorten(TextAt(step, "text", Format("({})", TextAt(step, "note"))), 300));
     }
     return result;
   }
@@ -186,13 +187,13 @@ class RequestShrinker {
 
   std::string Words() const {
     const size_t faults = FaultCount(best_.scenario);
-    return CountOf(best_.requests.size(), "request") + " and " +
-           (faults == 0 ? "no faults" : CountOf(faults, "fault"));
+    return Format("{} and {}", CountOf(best_.requests.size(), "request"),
+                  faults == 0 ? "no faults" : CountOf(faults, "fault"));
   }
 
   void Take(RequestCase better, const std::string& change) {
     best_ = std::move(better);
-    best_.scenario.change = change + ": " + Words();
+    best_.scenario.change = Format("{}: {}", change, Words());
     trail_.steps.push_back({best_.scenario, {}});
     trail_.steps.back().tally.failed = trail_.steps.back().tally.runs = 1;
     trials_.Say(best_.scenario.change);
@@ -209,8 +210,8 @@ class RequestShrinker {
     Json steps = Json::array();
     const auto note = [&steps](const std::string& text) { steps.push_back({{"note", text}}); };
     note("Run this only against a throwaway server: it can change settings and delete data.");
-    note(original_.request.options().target + " " + original_.result.store_version + ", " +
-         CountOf(best_.scenario.schedule.nodes, "node") + ". " + summary);
+    note(Format("{} {}, {}. {}", original_.request.options().target, original_.result.store_version,
+                CountOf(best_.scenario.schedule.nodes, "node"), summary));
     for (const SeenAnomaly& seen : ReadAttempt(directory_.path() / "run").anomalies) {
       if (RepeatsFailure(original_.result.anomalies[0], seen)) note(SentenceOf(seen));
     }

@@ -6,8 +6,9 @@
 #include <functional>
 #include <iostream>
 #include <set>
-#include <sstream>
 
+#include "harness/base/format.h"
+#include "harness/base/split.h"
 #include "harness/base/write_file.h"
 #include "harness/commands/shrink/outcome.h"
 #include "harness/commands/suite/results/digest.h"
@@ -230,25 +231,29 @@ std::optional<int> ShrinkToScript(const Original& original, const Rerun& rerun,
     return std::nullopt;
   }
   const std::vector<predicates::Script> best(1, shrinker.best());
-  const std::string head =
-      result.shown.anomaly->name + ": " + WhatHappened(result.shown.anomaly->explanation) +
-      "\nIt repeated in " + std::to_string(result.violated) + " of " + CountOf(times, "play") +
-      " on " + request.options().target + " " + Printable(shrinker.version()) +
-      ".\nFeatures that it needs: " + predicates::NeededFeatures(best[0]) + "\n";
+  const std::string head = Format(
+      "{}: {}\n"
+      "It repeated in {} of {} on {} {}.\n"
+      "Features that it needs: {}\n",
+      result.shown.anomaly->name, WhatHappened(result.shown.anomaly->explanation), result.violated,
+      CountOf(times, "play"), request.options().target, Printable(shrinker.version()),
+      predicates::NeededFeatures(best[0]));
   std::string file;
-  std::istringstream lines(head + WhyItIsWrong(result.shown.anomaly->explanation));
-  for (std::string line; std::getline(lines, line);) file += "-- " + line + "\n";
+  for (const std::string& line : SplitLines(head + WhyItIsWrong(result.shown.anomaly->explanation)))
+    file += Format("-- {}\n", line);
   ReplaceFile(rerun.output / "script.sql",
-              file + "\n" + result.shown.schema +
-                  "\n-- Run each line in the session that it names, in this order.\n" +
-                  result.shown.sql);
+              Format("{}\n"
+                     "{}\n"
+                     "-- Run each line in the session that it names, in this order.\n"
+                     "{}",
+                     file, result.shown.schema, result.shown.sql));
   ReplaceFile(rerun.output / "script.json", ScriptFileText(best, 5));
   const TestRequest again = player.request_of(original.request, rerun.output / "script.json", best);
-  const std::string command = "cleave test " + rerun.redact(CommandLine(again.Words()));
-  const std::string summary = "Shrunk to a script that failed in " +
-                              std::to_string(result.violated) + " of " + CountOf(times, "play") +
-                              ", and needs these features: " + predicates::NeededFeatures(best[0]) +
-                              ". Script: " + (rerun.output / "script.sql").string();
+  const std::string command = Format("cleave test {}", rerun.redact(CommandLine(again.Words())));
+  const std::string summary =
+      Format("Shrunk to a script that failed in {} of {}, and needs these features: {}. Script: {}",
+             result.violated, CountOf(times, "play"), predicates::NeededFeatures(best[0]),
+             (rerun.output / "script.sql").string());
   const Json outcome = {{"status", "shrunk"},
                         {"summary", summary},
                         {"statements", "script.sql"},

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/commands/suite/pages/folding.h"
 #include "harness/commands/suite/results/refused_workload.h"
@@ -41,7 +42,7 @@ struct DimensionCoverage {
   std::vector<std::string> covered, missing;                 // HTML
   std::map<std::string, std::vector<std::string>> left_out;  // by reason
   std::string Share() const {
-    return Grouped(covered.size()) + " of " + Grouped(covered.size() + missing.size());
+    return Format("{} of {}", Grouped(covered.size()), Grouped(covered.size() + missing.size()));
   }
 };
 
@@ -64,9 +65,10 @@ std::map<std::string, DimensionCoverage> CoverageOf(const TestDigest& test) {
     if (failures[item] > 0) {
       dimension.covered.push_back(Span(
           "badge invalid",
-          value + " (" + Grouped(failures[item]) + " of " + Grouped(runs[item]) + " invalid)"));
+          Format("{} ({} of {} invalid)", value, Grouped(failures[item]), Grouped(runs[item]))));
     } else if (runs[item] > 0) {
-      dimension.covered.push_back(Span("badge valid", value + " (" + Grouped(runs[item]) + ")"));
+      dimension.covered.push_back(
+          Span("badge valid", Format("{} ({})", value, Grouped(runs[item]))));
     } else if (why_not.empty()) {
       dimension.missing.push_back(Span("badge", value));
     } else {
@@ -85,7 +87,7 @@ std::string FewOrFolded(const std::vector<std::string>& values) {
 std::string RarePathsHtml(const std::map<std::string, DimensionCoverage>& dimensions) {
   if (!dimensions.contains("path")) return "";
   const DimensionCoverage& paths = dimensions.at("path");
-  const std::vector<Row> rows = {{"Rare paths<br>" + Span("quiet", paths.Share()),
+  const std::vector<Row> rows = {{Format("Rare paths<br>{}", Span("quiet", paths.Share())),
                                   FewOrFolded(paths.covered), FewOrFolded(paths.missing)}};
   return TableOfKnown({"What the store did", "Entered (runs)", "Never seen"}, rows,
                       "A path counts only if the store's log or files show it");
@@ -97,14 +99,15 @@ std::string NewBehaviour(const TestDigest& test) {
   size_t quiet = 0;  // runs since the last news
   for (auto run = test.runs.rbegin(); run != test.runs.rend(); ++run) {
     for (const std::string& sign : (*run)->explored.news)
-      items.push_back("<li>" + Escape(sign) + "</li>");
+      items.push_back(Format("<li>{}</li>", Escape(sign)));
     quiet += items.empty();
   }
   if (items.empty()) return "<p>No run showed a new kind of error or log line.</p>";
-  const std::string title = CountOf(items.size(), "new kind") + " of errors and log lines" +
-                            (quiet > 0 ? ", none in the last " + CountOf(quiet, "run") : "");
+  const std::string title =
+      Format("{} of errors and log lines{}", CountOf(items.size(), "new kind"),
+             quiet > 0 ? Format(", none in the last {}", CountOf(quiet, "run")) : "");
   items.resize(std::min(items.size(), kMostShown));
-  return Fold(title, "<ul>" + Join(items, "") + "</ul>");
+  return Fold(title, Format("<ul>{}</ul>", Join(items, "")));
 }
 
 double NumberOrZero(const Json& json, std::string_view key) {
@@ -127,7 +130,7 @@ std::string TimeOfSearch(const TestDigest& test) {
     if (time < 1) return;
     const std::string percent = std::to_string(std::lround(100 * time / (runs + shrinking)));
     rows.push_back({what, ShortTime(time),
-                    "<meter max=\"100\" value=\"" + percent + "\"></meter> " + percent + "%"});
+                    Format("<meter max=\"100\" value=\"{}\"></meter> {}%", percent, percent)});
     rest -= time;
   };
   if (runs <= 0) return "";
@@ -136,8 +139,9 @@ std::string TimeOfSearch(const TestDigest& test) {
   add("other", rest);
   add("shrinking", shrinking);
   const auto per_minute = static_cast<uint64_t>(std::lround(faults * 60'000 / runs));
-  return Table({"Where the time went", "Time", "Share"}, rows,
-               "Summed over all jobs; each injected " + CountOf(per_minute, "fault") + " a minute");
+  return Table(
+      {"Where the time went", "Time", "Share"}, rows,
+      Format("Summed over all jobs; each injected {} a minute", CountOf(per_minute, "fault")));
 }
 
 std::string ExploredRuns(const TestDigest& test) {
@@ -146,11 +150,10 @@ std::string ExploredRuns(const TestDigest& test) {
   for (const NightRun* run : test.runs) {
     rows.push_back(
         {VerdictBadge(run->first.error.empty() ? run->first.judgement.Word() : run->first.error),
-         "<a href=\"" + Escape(EvidencePath(run->first)) + "\">" + std::to_string(run->seed) +
-             "</a>",
+         Format("<a href=\"{}\">{}</a>", Escape(EvidencePath(run->first)), run->seed),
          ShortTime(1000 * run->first.seconds), Escape(Join(run->explored.words, " "))});
   }
-  return Fold("All " + CountOf(rows.size(), "run"),
+  return Fold(Format("All {}", CountOf(rows.size(), "run")),
               TableOfTests({"Verdict", "Seed", "Time", "Options"}, rows, ""));
 }
 
@@ -164,9 +167,9 @@ std::string CoverageSentence(const TestDigest& test) {
     parts.push_back(dimensions.at(name).Share() + (name == "path" ? " rare " : " ") + name + "s");
   }
   if (dimensions.contains("move-turn")) {
-    parts.push_back(dimensions.at("move-turn").Share() + " strikes at moves");
+    parts.push_back(Format("{} strikes at moves", dimensions.at("move-turn").Share()));
   }
-  return parts.empty() ? "" : "Covered " + Join(parts) + ".";
+  return parts.empty() ? "" : Format("Covered {}.", Join(parts));
 }
 
 std::string CoverageHtml(const TestDigest& test) {
@@ -183,19 +186,19 @@ std::string CoverageHtml(const TestDigest& test) {
   }
   const size_t earlier = test.test->explore.earlier_runs;
   const std::string tables =
-      "<div class=\"covered\">" +
-      Table({"What varied", "Covered (runs)", "Not covered"}, rows,
-            "A fault counts only if it took effect") +
-      "</div>" + RarePathsHtml(dimensions) +
-      (left_out.empty() ? ""
-                        : Table({"What", "Left out", "Why"}, left_out,
-                                "A longer search would not try these either"));
-  return "<h3>" + Escape(test.test->name) + "</h3><p>Every run began with <code>" +
-         Escape(test.test->command) + "</code>." +
-         (earlier > 0 ? " The search remembered " + CountOf(earlier, "earlier run") + "." : "") +
-         "</p>" +
-         Fold("What the search tried, and where its time went", tables + TimeOfSearch(test)) +
-         NewBehaviour(test) + ExploredRuns(test);
+      Format("<div class=\"covered\">{}</div>{}{}",
+             Table({"What varied", "Covered (runs)", "Not covered"}, rows,
+                   "A fault counts only if it took effect"),
+             RarePathsHtml(dimensions),
+             left_out.empty() ? ""
+                              : Table({"What", "Left out", "Why"}, left_out,
+                                      "A longer search would not try these either"));
+  return Format(
+      "<h3>{}</h3><p>Every run began with <code>{}</code>.{}</p>{}{}{}", Escape(test.test->name),
+      Escape(test.test->command),
+      earlier > 0 ? Format(" The search remembered {}.", CountOf(earlier, "earlier run")) : "",
+      Fold("What the search tried, and where its time went", tables + TimeOfSearch(test)),
+      NewBehaviour(test), ExploredRuns(test));
 }
 
 std::string ShrunkHtml(const NightRun& run) {
@@ -205,17 +208,17 @@ std::string ShrunkHtml(const NightRun& run) {
   if (!shrunk.contains("command")) return html + "</p>";
   const std::string folder = Escape(run.first.directory + kShrunkSuffix);
   const auto link = [&folder](const std::string& file, const std::string& words) {
-    return " <a href=\"" + folder + "/" + file + "\">" + words + "</a>";
+    return Format(" <a href=\"{}/{}\">{}</a>", folder, file, words);
   };
-  html += shrunk.contains("statements")
-              ? link("script.sql", "Script")
-              : link("report.html", "Report") + " ·" + link("suite.json", "Row for a suite");
+  html += shrunk.contains("statements") ? link("script.sql", "Script")
+                                        : Format("{} ·{}", link("report.html", "Report"),
+                                                 link("suite.json", "Row for a suite"));
   html += "</p><ol>";
   for (const Json& step : ListAt(shrunk, "steps")) {
-    if (step.is_string()) html += "<li>" + Escape(step.get<std::string>()) + "</li>";
+    if (step.is_string()) html += Format("<li>{}</li>", Escape(step.get<std::string>()));
   }
-  return html + "</ol><div class=\"command\"><pre>" + Escape(TextAt(shrunk, "command")) +
-         "</pre></div>";
+  return Format("{}</ol><div class=\"command\"><pre>{}</pre></div>", html,
+                Escape(TextAt(shrunk, "command")));
 }
 
 std::string TrialInBrief(const ExploredRun& run) {

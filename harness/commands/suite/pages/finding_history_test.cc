@@ -319,7 +319,7 @@ TEST(FindingHistory, TheTrendDoesNotCallANightWithAcceptedFailuresValid) {
 
 TEST(FindingHistory, OneBugOfTwoTestsHasOneEntryOnTheScreen) {
   const std::vector<Night> nights = Played({{'a', {"pp", "pp"}}, {'d', {"gg", "gg"}}});
-  const std::string screen = NightScreen(LastDigest(nights), [](const Sighting&) { return "x"; });
+  const std::string screen = NightScreen(LastDigest(nights), [](const Occurrence&) { return "x"; });
   EXPECT_THAT(screen, HasSubstr("INVALID: 4 runs failed.\n  lost: new (t0 2 of 2, t1 2 of 2)\n"));
   EXPECT_EQ(std::ranges::count(screen, '\n'), 5);
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/commands/suite/pages/folding.h"
@@ -24,7 +25,7 @@ std::string FaultsOfRow(const SearchFinding& finding) {
   if (finding.all[0].anomaly->needs.is_null()) return "not recorded";
   const size_t calm = finding.RunsWithoutFaults();
   if (calm == finding.runs.size()) return "no fault";
-  if (calm > 0) return "no fault in " + CountOf(calm, "run");
+  if (calm > 0) return Format("no fault in {}", CountOf(calm, "run"));
   const std::vector<std::string> common = finding.FaultsInCommon();
   return common.empty() ? "varying faults" : Join(common);
 }
@@ -33,16 +34,16 @@ FindingRow RowOfFinding(const NightDigest& digest, const SearchFinding& finding,
                         const NightRun& run) {
   const auto test = std::ranges::find(digest.tests, run.test,
                                       [](const TestDigest& one) { return one.test->name; });
-  const Sighting& shown = finding.In(run);
+  const Occurrence& shown = finding.In(run);
   const SeenAnomaly& seen = *shown.anomaly;
   std::string name = seen.kind;
   if (seen.name == kCrashAnomaly && finding.severity == Severity::kNoRecovery) {
     name += ", did not recover";
   }
-  const std::string bug = seen.bug.id.empty() ? "no" : "looks like " + seen.bug.id;
-  return {.name = digest.tests.size() > 1 ? run.test + ": " + name : name,
+  const std::string bug = seen.bug.id.empty() ? "no" : Format("looks like {}", seen.bug.id);
+  return {.name = digest.tests.size() > 1 ? Format("{}: {}", run.test, name) : name,
           .happened = Shorten(SentenceOf(seen), 400),
-          .runs = Grouped(finding.runs.size()) + " of " + Grouped(test->runs.size()),
+          .runs = Format("{} of {}", Grouped(finding.runs.size()), Grouped(test->runs.size())),
           .faults = FaultsOfRow(finding),
           .known = seen.ticket.empty() ? bug : "accepted",
           .report = shown.Link(),
@@ -90,17 +91,18 @@ std::vector<FindingRow> FoldedByRun(const std::vector<FindingRow>& worst_first) 
 /// The cells in which a finding differs from the row above it: " (1 of 9 runs; accepted)".
 std::string DifferingCells(const FindingRow& finding, const FindingRow& row) {
   std::vector<std::string> cells;
-  if (finding.runs != row.runs) cells.push_back(finding.runs + " runs");
-  if (finding.faults != row.faults) cells.push_back("after: " + finding.faults);
+  if (finding.runs != row.runs) cells.push_back(Format("{} runs", finding.runs));
+  if (finding.faults != row.faults) cells.push_back(Format("after: {}", finding.faults));
   if (finding.known != row.known) {
     cells.push_back(finding.known == "no" ? "not known" : finding.known);
   }
-  return cells.empty() ? "" : " (" + Join(cells, "; ") + ")";
+  return cells.empty() ? "" : Format(" ({})", Join(cells, "; "));
 }
 
 std::string HappenedHtml(const FindingRow& row) {
-  std::string html = WithCode(row.happened) + " <a href=\"" + Escape(row.report) + "\">Report</a>";
-  if (!row.commands.empty()) html += " <a href=\"" + row.commands + "\">Commands</a>";
+  std::string html =
+      Format("{} <a href=\"{}\">Report</a>", WithCode(row.happened), Escape(row.report));
+  if (!row.commands.empty()) html += Format(" <a href=\"{}\">Commands</a>", row.commands);
   return html;
 }
 
@@ -111,17 +113,17 @@ std::string FindingTableHtml(const NightDigest& digest) {
   for (const FindingRow& row : FoldedByRun(RowsOfFindings(digest))) {
     std::string happened = HappenedHtml(row);
     for (const FindingRow& other : row.below) {
-      happened += "<div class=\"quiet\">Also <b>" + Escape(other.name) + "</b>" +
-                  Escape(DifferingCells(other, row)) + ": " + HappenedHtml(other) + "</div>";
+      happened += Format("<div class=\"quiet\">Also <b>{}</b>{}: {}</div>", Escape(other.name),
+                         Escape(DifferingCells(other, row)), HappenedHtml(other));
     }
-    const std::string name = "<b>" + Escape(row.name) + "</b>";
+    const std::string name = Format("<b>{}</b>", Escape(row.name));
     rows.push_back({name, happened, Labelled("Runs", row.runs),
                     Labelled("After", Escape(row.faults)), Labelled("Known", Escape(row.known))});
   }
   if (rows.empty()) return "";
   const Row header = {"Finding", "What happened", "Runs", "After", "Known"};
-  return "<div class=\"findings\">" +
-         AsCards(Table(header, rows, "The worst finding comes first")) + "</div>";
+  return Format("<div class=\"findings\">{}</div>",
+                AsCards(Table(header, rows, "The worst finding comes first")));
 }
 
 std::string FindingTableText(const NightDigest& digest, bool terminal) {
@@ -135,17 +137,17 @@ std::string FindingTableText(const NightDigest& digest, bool terminal) {
     for (const FindingRow& row : rows) width = std::max(width, CountCharacters(row.*column));
     for (size_t i = 0; i < rows.size(); ++i) {
       const std::string& cell = rows[i].*column;
-      lines[i] += "  " + cell + std::string(width - CountCharacters(cell), ' ');
+      lines[i] += Format("  {}{}", cell, std::string(width - CountCharacters(cell), ' '));
     }
   }
   std::string text = "\n";
   for (size_t i = 0; i < rows.size(); ++i) {
-    text += lines[i] + "  " + rows[i].known + "\n";
+    text += Format("{}  {}\n", lines[i], rows[i].known);
     // A sentence is too long for a column.
-    if (i > 0) text += "      " + WithReplaced(rows[i].happened, '\n', ' ') + "\n";
+    if (i > 0) text += Format("      {}\n", WithReplaced(rows[i].happened, '\n', ' '));
     for (const FindingRow& other : rows[i].below) {
-      text += "      Also " + other.name + DifferingCells(other, rows[i]) + ": " +
-              WithReplaced(other.happened, '\n', ' ') + "\n";
+      text += Format("      Also {}{}: {}\n", other.name, DifferingCells(other, rows[i]),
+                     WithReplaced(other.happened, '\n', ' '));
     }
   }
   return Printable(text) + "\n";

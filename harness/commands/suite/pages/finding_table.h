@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "harness/base/format.h"
 #include "harness/commands/suite/results/digest.h"
 
 namespace cleave {
@@ -14,6 +15,6 @@ std::string FindingTableHtml(const NightDigest& digest);
 std::string FindingTableText(const NightDigest& digest, bool terminal);
 
 /// The id of the place on the page that has the commands for this one of the digest's groups.
-inline std::string AnchorOfGroup(size_t group) { return "finding-" + std::to_string(group + 1); }
+inline std::string AnchorOfGroup(size_t group) { return Format("finding-{}", group + 1); }
 
 }  // namespace cleave

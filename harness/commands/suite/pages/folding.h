@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/format.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -17,8 +18,9 @@ inline constexpr char kFilterOfTests[] =
 /// `summary` is text, and `body` is HTML.
 inline std::string Fold(const std::string& summary, const std::string& body,
                         const std::string& style = "") {
-  return (style.empty() ? "<details>" : "<details class=\"" + style + "\">") + "<summary>" +
-         Escape(summary) + "</summary>" + body + "</details>";
+  return Format("{}<summary>{}</summary>{}</details>",
+                style.empty() ? "<details>" : Format("<details class=\"{}\">", style),
+                Escape(summary), body);
 }
 
 /// Shows the first `open` items, and folds the others in parts. `render` makes the HTML of a part.
@@ -29,7 +31,7 @@ std::string InParts(const std::vector<Item>& items, size_t open, const Render& r
   for (size_t begin = 0, end = 0; begin < items.size(); begin = end) {
     end = std::min(items.size(), begin == 0 ? open : begin + kPart);
     const std::string part = render(std::vector<Item>(items.data() + begin, items.data() + end));
-    const std::string title = "Tests " + Grouped(begin + 1) + " to " + Grouped(end);
+    const std::string title = Format("Tests {} to {}", Grouped(begin + 1), Grouped(end));
     html += begin == 0 ? part : Fold(title, part, "part");
   }
   return html;

@@ -1,7 +1,7 @@
 // See history_html.h.
 #include "harness/commands/suite/pages/history_html.h"
 
-#include "harness/base/words.h"
+#include "harness/base/format.h"
 #include "harness/commands/suite/pages/folding.h"
 #include "reports/html.h"
 
@@ -9,13 +9,13 @@ namespace cleave {
 namespace {
 
 std::string CommitItem(const CommitInRange& commit) {
-  const std::string hash = "<code>" + Escape(commit.hash) + "</code>";
+  const std::string hash = Format("<code>{}</code>", Escape(commit.hash));
   // The link comes from a stored night, which anybody may have written.
   const bool linked = commit.link.starts_with("https://") || commit.link.starts_with("http://");
-  return "<li>" +
-         (linked ? R"(<a rel="noreferrer" href=")" + Escape(commit.link) + "\">" + hash + "</a>"
-                 : hash) +
-         " " + Escape(commit.words) + "</li>";
+  return Format(
+      "<li>{} {}</li>",
+      linked ? R"(<a rel="noreferrer" href=")" + Escape(commit.link) + "\">" + hash + "</a>" : hash,
+      Escape(commit.words));
 }
 
 std::string CommitList(const HistoryLine& line) {
@@ -25,11 +25,11 @@ std::string CommitList(const HistoryLine& line) {
   for (size_t i = 0; i < line.commits.size(); ++i)
     (i < kMostOpen ? open : folded) += CommitItem(line.commits[i]);
   if (!folded.empty()) {
-    folded =
-        Fold(CountOf(line.commits.size() - kMostOpen, "more commit"), "<ul>" + folded + "</ul>");
+    folded = Fold(CountOf(line.commits.size() - kMostOpen, "more commit"),
+                  Format("<ul>{}</ul>", folded));
   }
-  return "<div class=\"commits\"><b>" + Escape(line.title) + ":</b><div><ul>" + open + "</ul>" +
-         folded + "</div></div>";
+  return Format("<div class=\"commits\"><b>{}:</b><div><ul>{}</ul>{}</div></div>",
+                Escape(line.title), open, folded);
 }
 
 }  // namespace
@@ -37,8 +37,8 @@ std::string CommitList(const HistoryLine& line) {
 std::string HistoryHtml(const FindingNews& news) {
   std::string html;
   for (const HistoryLine& line : news.lines)
-    html += "<p>" + Escape(line.words) + "</p>" + CommitList(line);
-  return "<div class=\"history\">" + html + "</div>";
+    html += Format("<p>{}</p>{}", Escape(line.words), CommitList(line));
+  return Format("<div class=\"history\">{}</div>", html);
 }
 
 }  // namespace cleave

@@ -1,4 +1,5 @@
 // Writes a night for programs: junit.xml and summary.json.
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/commands/suite/pages/night_findings.h"
 #include "harness/commands/suite/pages/night_pages.h"
@@ -36,22 +37,23 @@ JUnitCase CaseOf(const TestDigest& test) {
     const auto cause = std::ranges::find(all, run->causes[0], &SeenAnomaly::name);
     if (cause != all.end() && !cause->bug.id.empty()) message += " " + WordsOfBug(cause->bug);
     if (result.message.empty() && test.StatusOf(*run) == worst) result.message = message;
-    result.text += message + "\n  " + test.Command(*run) + "\n  " + EvidencePath(run->first) + "\n";
+    result.text +=
+        Format("{}\n  {}\n  {}\n", message, test.Command(*run), EvidencePath(run->first));
   }
   return result;
 }
 
 std::string CaseXml(const JUnitCase& test, const std::string& suite) {
-  const std::string head = "    <testcase classname=\"" + suite + "\" name=\"" +
-                           EscapeXml(test.name) + "\" time=\"" + JUnitSeconds(test.seconds) + "\"";
+  const std::string head = Format("    <testcase classname=\"{}\" name=\"{}\" time=\"{}\"", suite,
+                                  EscapeXml(test.name), JUnitSeconds(test.seconds));
   std::string body;
   if (!test.element.empty()) {
-    body = "      <" + test.element + " message=\"" + EscapeXml(test.message) + "\">" +
-           EscapeXml(test.text) + "</" + test.element + ">\n";
+    body = Format("      <{} message=\"{}\">{}</{}>\n", test.element, EscapeXml(test.message),
+                  EscapeXml(test.text), test.element);
   }
   if (!test.output.empty())
-    body += "      <system-out>" + EscapeXml(test.output) + "</system-out>\n";
-  return body.empty() ? head + "/>\n" : head + ">\n" + body + "    </testcase>\n";
+    body += Format("      <system-out>{}</system-out>\n", EscapeXml(test.output));
+  return body.empty() ? head + "/>\n" : Format("{}>\n{}    </testcase>\n", head, body);
 }
 
 void AddPromiseToCases(const PromiseResult& one, std::vector<JUnitCase>* cases) {
@@ -61,7 +63,7 @@ void AddPromiseToCases(const PromiseResult& one, std::vector<JUnitCase>* cases) 
   if (one.state == PromiseState::kKept) own->element.clear();
   if (one.state == PromiseState::kBroken) own->element = JUnitElement(one.run->status);
   own->message = own->output =
-      std::string(PromiseStateName(one.state)) + ": " + one.promise->words + " " + one.evidence;
+      Format("{}: {} {}", PromiseStateName(one.state), one.promise->words, one.evidence);
 }
 
 std::string PropertiesXml(const NightDigest& digest) {
@@ -69,7 +71,7 @@ std::string PropertiesXml(const NightDigest& digest) {
   for (const TestedBuild& build : digest.Builds()) {
     xml += R"(      <property name="build" value=")" + EscapeXml(build.Property()) + "\"/>\n";
   }
-  return xml.empty() ? "" : "    <properties>\n" + xml + "    </properties>\n";
+  return xml.empty() ? "" : Format("    <properties>\n{}    </properties>\n", xml);
 }
 
 }  // namespace
@@ -80,8 +82,8 @@ std::string NightJUnit(const NightDigest& digest) {
   std::map<std::string, std::string> changes;
   for (const TestChange& test : digest.changes) {
     std::string& text = changes[test.test];
-    if (text.empty() && !test.differences.empty()) text = "Changed " + test.differences + "\n";
-    text += test.finding + ": " + test.change + ". " + test.history + "\n";
+    if (text.empty() && !test.differences.empty()) text = Format("Changed {}\n", test.differences);
+    text += Format("{}: {}. {}\n", test.finding, test.change, test.history);
   }
   for (const TestDigest& test : digest.tests) {
     cases.push_back(CaseOf(test));
@@ -108,15 +110,19 @@ std::string NightJUnit(const NightDigest& digest) {
   }
   std::vector<std::string> notes = digest.gaps.lines;
   for (const NightWarning& warning : WarningsOfNight(digest))
-    notes.push_back("Warning: " + warning.test + ": " + Join(warning.lines, " "));
-  if (!notes.empty()) body += "    <system-out>" + EscapeXml(Join(notes, "\n")) + "</system-out>\n";
-  const std::string totals = " name=\"" + suite + "\" tests=\"" + std::to_string(cases.size()) +
-                             "\" failures=\"" + std::to_string(counts["failure"]) + "\" errors=\"" +
-                             std::to_string(counts["error"]) + "\" time=\"" +
-                             JUnitSeconds(seconds) + "\"";
-  return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites" + totals + ">\n  <testsuite" +
-         totals + " skipped=\"" + std::to_string(counts["skipped"]) + "\">\n" + body +
-         "  </testsuite>\n</testsuites>\n";
+    notes.push_back(Format("Warning: {}: {}", warning.test, Join(warning.lines, " ")));
+  if (!notes.empty())
+    body += Format("    <system-out>{}</system-out>\n", EscapeXml(Join(notes, "\n")));
+  const std::string totals =
+      Format(" name=\"{}\" tests=\"{}\" failures=\"{}\" errors=\"{}\" time=\"{}\"", suite,
+             cases.size(), counts["failure"], counts["error"], JUnitSeconds(seconds));
+  return Format(
+      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
+      "<testsuites{}>\n"
+      "  <testsuite{} skipped=\"{}\">\n"
+      "{}  </testsuite>\n"
+      "</testsuites>\n",
+      totals, totals, counts["skipped"], body);
 }
 
 std::string NightJson(const NightDigest& digest) {

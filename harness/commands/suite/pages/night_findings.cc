@@ -1,8 +1,8 @@
 // See night_findings.h.
 #include "harness/commands/suite/pages/night_findings.h"
 
-#include <sstream>
-
+#include "harness/base/format.h"
+#include "harness/base/split.h"
 #include "harness/commands/suite/results/changes.h"
 #include "harness/history/verdict_words.h"
 
@@ -22,15 +22,15 @@ std::vector<FindingBrief> BriefsOfNight(const NightDigest& digest, size_t most, 
       brief.lines.push_back(Shorten(own ? SentenceOf(*seen) : run->sentence, kLongestExample));
       if (seen != nullptr && !seen->bug.id.empty()) brief.lines.push_back(WordsOfBug(seen->bug));
     }
-    std::istringstream history(compared && with_history ? finding.news.history : "");
-    for (std::string line; std::getline(history, line);) brief.lines.push_back(line);
+    brief.lines.append_range(SplitLines(compared && with_history ? finding.news.history : ""));
   }
   return briefs;
 }
 
 std::string WordsOfBug(const PublishedBug& bug) {
-  if (bug.by_design.empty()) return "It looks like a known bug: " + bug.title + ". " + bug.link;
-  return "By design: " + bug.title + ". " + bug.by_design + " " + bug.link;
+  if (bug.by_design.empty())
+    return Format("It looks like a known bug: {}. {}", bug.title, bug.link);
+  return Format("By design: {}. {} {}", bug.title, bug.by_design, bug.link);
 }
 
 }  // namespace cleave

@@ -12,7 +12,7 @@ namespace cleave {
 struct FindingBrief {
   std::string title;                    // "lost write: new (faults 2 of 2)"
   std::vector<std::string> lines = {};  // what happened, why that may be by design, and since when
-  Sighting example = {};                // its run is nullptr if it has not shown tonight
+  Occurrence example = {};              // its run is nullptr if it has not shown tonight
   bool fails = false;                   // it has shown, and is not accepted
 };
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/commands/suite/pages/coverage.h"
 #include "harness/commands/suite/pages/finding_table.h"
@@ -22,7 +23,7 @@ constexpr size_t kMostOpenSeeds = 6;  // more are folded, and the fold says what
 constexpr size_t kMostInBanner = 6;   // findings
 
 std::string LinkTo(const std::string& address, const std::string& text) {
-  return "<a href=\"" + Escape(address) + "\">" + Escape(text) + "</a>";
+  return Format("<a href=\"{}\">{}</a>", Escape(address), Escape(text));
 }
 
 const char* StatusStyle(RunStatus status) {
@@ -32,7 +33,7 @@ const char* StatusStyle(RunStatus status) {
 }
 
 std::string BriefHtml(const FindingBrief& brief) {
-  std::string html = "<p class=\"why\"><b>" + Escape(brief.title) + "</b>";
+  std::string html = Format("<p class=\"why\"><b>{}</b>", Escape(brief.title));
   if (const auto& [run, seen] = brief.example; run != nullptr) {
     html +=
         " " + LinkTo(seen != nullptr ? brief.example.Link() : EvidencePath(run->first), "Report");
@@ -59,28 +60,28 @@ std::string BriefsHtml(const NightDigest& digest) {
 
 std::string NightBanner(const NightDigest& digest) {
   const Night& night = *digest.night;
-  std::string html = std::string("<div class=\"banner ") + VerdictName(digest.verdict()) +
-                     "\"><p class=\"what\">" + Escape(digest.title + " · " + StartOf(night)) +
-                     "</p><h1>" + VerdictBadge(VerdictName(digest.verdict())) +
-                     Escape(digest.headline) + "</h1>";
+  std::string html =
+      Format("<div class=\"banner {}\"><p class=\"what\">{}</p><h1>{}{}</h1>",
+             VerdictName(digest.verdict()), Escape(Format("{} · {}", digest.title, StartOf(night))),
+             VerdictBadge(VerdictName(digest.verdict())), Escape(digest.headline));
   if (const std::string builds = digest.BuildWords(); !builds.empty())
-    html += "<p>" + Escape(builds) + "</p>";
-  if (!digest.calm_failure.empty()) html += "<p>" + Escape(digest.calm_failure) + "</p>";
+    html += Format("<p>{}</p>", Escape(builds));
+  if (!digest.calm_failure.empty()) html += Format("<p>{}</p>", Escape(digest.calm_failure));
   html += PromisesHtml(digest);
   if (!digest.promises_tell_all)
     html += BannerHasTable(digest) ? FindingTableHtml(digest) : BriefsHtml(digest);
   for (const std::string& problem : night.problems) {
-    html += "<p class=\"note\">" + Escape(problem) + "</p>";
+    html += Format("<p class=\"note\">{}</p>", Escape(problem));
   }
   std::vector<std::string> gaps = digest.gaps.lines;
   for (std::string& line : gaps) line = Escape(line);
   if (!gaps.empty()) {
-    html += std::string("<p class=\"") + (digest.gaps.headline.empty() ? "quiet" : "note") + "\">" +
-            Join(gaps, "<br>") + "</p>";
+    html += Format("<p class=\"{}\">{}</p>", digest.gaps.headline.empty() ? "quiet" : "note",
+                   Join(gaps, "<br>"));
   }
   for (const auto& [run, test, lines] : WarningsOfNight(digest)) {
-    html += "<p class=\"note\"><b>Warning:</b> " + Escape(test) + " " +
-            LinkTo(EvidencePath(run->first), "Report");
+    html += Format("<p class=\"note\"><b>Warning:</b> {} {}", Escape(test),
+                   LinkTo(EvidencePath(run->first), "Report"));
     for (const std::string& line : lines) html += "<br>" + Escape(line);
     html += "</p>";
   }
@@ -91,21 +92,21 @@ std::string NightBanner(const NightDigest& digest) {
                   "command resumes it.</p>";
   }
   const std::string covered = digest.tests.size() == 1 ? CoverageSentence(digest.tests[0]) : "";
-  if (!covered.empty()) html += "<p>" + covered + "</p>";
+  if (!covered.empty()) html += Format("<p>{}</p>", covered);
   double seconds = 0;
   for (const NightRun& run : night.runs) seconds += run.first.seconds;
   const auto count = [](size_t number, const std::string& noun) {
     return Figure(Grouped(number), noun + (number == 1 ? "" : "s"));
   };
-  return html + "<div class=\"figures\">" +
-         (covered.empty() ? count(digest.tests.size(), "test") : "") +
-         count(night.runs.size(), "finished run") +
-         Figure(ShortTime(seconds * 1000), "of all runs together") + "</div></div>";
+  return Format("{}<div class=\"figures\">{}{}{}</div></div>", html,
+                covered.empty() ? count(digest.tests.size(), "test") : "",
+                count(night.runs.size(), "finished run"),
+                Figure(ShortTime(seconds * 1000), "of all runs together"));
 }
 
 std::string ChangeTable(const NightDigest& digest) {
-  const std::string since = "Compared with the suite run of " + digest.against;
-  if (digest.changes.empty()) return "<p>" + Escape(since) + ": no test failed in either.</p>";
+  const std::string since = Format("Compared with the suite run of {}", digest.against);
+  if (digest.changes.empty()) return Format("<p>{}: no test failed in either.</p>", Escape(since));
   // A history stands only once: in the banner, or else beside the test that speaks for it.
   std::map<std::pair<std::string, std::string>, std::string> histories;
   for (size_t i = BannerHasTable(digest) ? 0 : kMostInBanner; i < digest.findings.size(); ++i) {
@@ -118,10 +119,11 @@ std::string ChangeTable(const NightDigest& digest) {
                         : test.change == "fixed" ? "badge valid"
                                                  : "badge";
     const std::string differences =
-        test.differences.empty() ? ""
-                                 : "<div class=\"quiet\">" + Escape(test.differences) + "</div>";
+        test.differences.empty()
+            ? ""
+            : Format("<div class=\"quiet\">{}</div>", Escape(test.differences));
     rows.push_back({Span(style, test.change),
-                    Span("test-name", test.test) + "<br><b>" + Escape(test.finding) + "</b>",
+                    Format("{}<br><b>{}</b>", Span("test-name", test.test), Escape(test.finding)),
                     Escape(test.before), Escape(test.now),
                     histories[{test.test, test.stem}] + differences});
   }
@@ -139,11 +141,10 @@ std::string SeedLinks(const TestDigest& test, const RunGroup* group) {
     }
     if (run->alone) {
       const RunAttempt& alone = *run->alone;
-      link += " (" +
-              LinkTo(EvidencePath(alone),
-                     "repeated alone: " +
-                         (alone.error.empty() ? alone.judgement.Word() : alone.error)) +
-              ")";
+      link += Format(" ({})",
+                     LinkTo(EvidencePath(alone),
+                            Format("repeated alone: {}",
+                                   alone.error.empty() ? alone.judgement.Word() : alone.error)));
     }
     links.push_back(std::move(link));
   }
@@ -152,10 +153,10 @@ std::string SeedLinks(const TestDigest& test, const RunGroup* group) {
 }
 
 /// Anomalies that look like one bug may be two, so each has an example.
-std::string SightingsTable(const SearchFinding& finding) {
+std::string OccurrencesTable(const SearchFinding& finding) {
   std::vector<Row> rows;
-  rows.reserve(finding.sightings.size());
-  for (const Sighting& one : finding.sightings) {
+  rows.reserve(finding.occurrences.size());
+  for (const Occurrence& one : finding.occurrences) {
     rows.push_back({Escape(one.anomaly->kind), Escape(SentenceOf(*one.anomaly)),
                     Labelled("Report", LinkTo(one.Link(), std::to_string(one.run->seed)))});
   }
@@ -171,18 +172,20 @@ std::string LinkIfAddress(const std::string& text) {
 std::string AdviceHtml(const Night& night, const RunGroup& group, const TestDigest& test) {
   const std::vector<std::string> ids = group.KnownIds(test);
   std::string covers = group.Covers(night, test);
-  if (!covers.empty()) covers = "<p class=\"quiet\">" + WithCode(covers) + "</p>";
+  if (!covers.empty()) covers = Format("<p class=\"quiet\">{}</p>", WithCode(covers));
   if (ids.empty()) return covers;
   std::string html;
   if (const PublishedBug* bug = group.Bug(test)) {
     PublishedBug unlinked = *bug;
     unlinked.link.clear();
-    html = "<p>" + WithCode(WordsOfBug(unlinked)) + LinkIfAddress(bug->link) + "</p>";
+    html = Format("<p>{}{}</p>", WithCode(WordsOfBug(unlinked)), LinkIfAddress(bug->link));
   }
-  const std::string entry = "<code>" + Escape(KnownText(night, *test.test, ids)) + "</code></p>";
-  if (IsSearch(night)) return html + "<p class=\"quiet\">To accept it: " + entry + covers;
-  return html +
-         Fold("To accept it", "<p>Add this to the suite's <code>known</code>: " + entry + covers);
+  const std::string entry =
+      Format("<code>{}</code></p>", Escape(KnownText(night, *test.test, ids)));
+  if (IsSearch(night))
+    return Format("{}<p class=\"quiet\">To accept it: {}{}", html, entry, covers);
+  return html + Fold("To accept it",
+                     Format("<p>Add this to the suite's <code>known</code>: {}{}", entry, covers));
 }
 
 std::string FailingTests(const Night& night, const RunGroup& group,
@@ -191,24 +194,24 @@ std::string FailingTests(const Night& night, const RunGroup& group,
   for (const TestDigest& test : tests) {
     const NightRun& run = *test.runs.front();
     html += "<div class=\"failing\">";
-    if (!IsSearch(night)) html += "<h4>" + Escape(test.test->name) + "</h4>";
+    if (!IsSearch(night)) html += Format("<h4>{}</h4>", Escape(test.test->name));
     if (group.broken_build) {
-      html += "<pre>" + Escape(run.sentence) + "</pre>";
+      html += Format("<pre>{}</pre>", Escape(run.sentence));
     } else if (group.finding.runs.empty() || !IsSearch(night)) {  // A search's banner has them.
-      html += "<p class=\"why\">" + WithCode(group.Sentence(run)) + " " +
-              LinkTo(group.Link(run), run.first.has_report ? "Report" : "Output") + "</p>";
+      html += Format("<p class=\"why\">{} {}</p>", WithCode(group.Sentence(run)),
+                     LinkTo(group.Link(run), run.first.has_report ? "Report" : "Output"));
     }
-    const std::vector<Sighting> shown = group.Shown(run);
+    const std::vector<Occurrence> shown = group.Shown(run);
     for (size_t i = 1; i < shown.size(); ++i) {
-      html += "<p class=\"why\">Also: " + WithCode(SentenceOf(*shown[i].anomaly)) + " " +
-              LinkTo(shown[i].Link(), "Report") + "</p>";
+      html += Format("<p class=\"why\">Also: {} {}</p>", WithCode(SentenceOf(*shown[i].anomaly)),
+                     LinkTo(shown[i].Link(), "Report"));
     }
-    html += "<div class=\"command\"><pre>" + Escape(test.Command(run)) + "</pre></div>";
+    html += Format("<div class=\"command\"><pre>{}</pre></div>", Escape(test.Command(run)));
     if (test.runs.size() > 1 || run.alone) {
       const std::string label = test.runs.size() <= kMostOpenSeeds ? "By seed: " : "";
-      html += "<div class=\"quiet\">" + label + SeedLinks(test, &group) + "</div>";
+      html += Format("<div class=\"quiet\">{}{}</div>", label, SeedLinks(test, &group));
     }
-    html += AdviceHtml(night, group, test) + SightingsTable(group.finding);
+    html += AdviceHtml(night, group, test) + OccurrencesTable(group.finding);
     const auto shrunk = std::ranges::find_if(
         test.runs, [&group](const NightRun* one) { return group.ShrunkIn(*one); });
     html +=
@@ -225,11 +228,12 @@ std::string GroupArticle(const Night& night, const RunGroup& group, size_t place
            "\"><header><h3>" + Escape(group.cause) + "</h3>" + Span("quiet", group.finding.ids[0]) +
            "</header>" + part(group.tests) + "</article>";
   }
-  return std::string("<article class=\"anomaly status-") + StatusName(group.status) +
-         "\"><header><h3>" + Escape(group.cause) + "</h3>" +
-         Span("quiet", CountOf(group.runs, "run") + " of " + CountOf(group.tests.size(), "test")) +
-         "<p>" + LinkIfAddress(group.ticket) + "</p></header>" + InParts(group.tests, 5, part) +
-         "</article>";
+  return Format(
+      "<article class=\"anomaly status-{}\"><header><h3>{}</h3>{}<p>{}</p></header>{}</article>",
+      StatusName(group.status), Escape(group.cause),
+      Span("quiet",
+           Format("{} of {}", CountOf(group.runs, "run"), CountOf(group.tests.size(), "test"))),
+      LinkIfAddress(group.ticket), InParts(group.tests, 5, part));
 }
 
 std::string AllTests(std::vector<TestDigest> tests) {
@@ -241,12 +245,13 @@ std::string AllTests(std::vector<TestDigest> tests) {
     for (const NightRun* run : test.runs) passed += run->status == RunStatus::kPassed;
     const bool shown = test.worst() == RunStatus::kMissed && passed > 0;
     const RunStatus status = shown ? RunStatus::kPassed : test.worst();
-    rows.push_back({Span(StatusStyle(status), test.runs.empty() ? "not run" : StatusName(status)),
-                    Span("test-name", test.test->name),
-                    Labelled("Passed", Grouped(passed) + " of " + Grouped(test.runs.size())),
-                    Labelled("Not run", test.not_run.empty() ? "" : Grouped(test.not_run.size())),
-                    Labelled("Expected", Escape(Join(test.test->expect, " or "))),
-                    Labelled("Reports", SeedLinks(test, nullptr))});
+    rows.push_back(
+        {Span(StatusStyle(status), test.runs.empty() ? "not run" : StatusName(status)),
+         Span("test-name", test.test->name),
+         Labelled("Passed", Format("{} of {}", Grouped(passed), Grouped(test.runs.size()))),
+         Labelled("Not run", test.not_run.empty() ? "" : Grouped(test.not_run.size())),
+         Labelled("Expected", Escape(Join(test.test->expect, " or "))),
+         Labelled("Reports", SeedLinks(test, nullptr))});
   }
   const Row header = {"Result", "Test", "Passed", "Not run", "Expected", "Reports, by seed"};
   return AsCards(TableOfTests(header, rows, "The worst results come first"));
@@ -257,10 +262,10 @@ std::string NotesOfTests(const std::vector<TestDigest>& tests) {
   for (const TestDigest& test : tests) {
     const std::vector<std::string>& notes = test.test->notes;
     if (notes.empty()) continue;
-    html += "<h3>" + Escape(notes[0]) + "</h3>";
-    for (size_t i = 1; i < notes.size(); ++i) html += "<p>" + LinkIfAddress(notes[i]) + "</p>";
-    html += "<div class=\"command\"><pre>" + Escape(test.test->command) + "</pre></div><p>" +
-            Escape(test.test->name) + ", reports by seed: " + SeedLinks(test, nullptr) + "</p>";
+    html += Format("<h3>{}</h3>", Escape(notes[0]));
+    for (size_t i = 1; i < notes.size(); ++i) html += Format("<p>{}</p>", LinkIfAddress(notes[i]));
+    html += Format("<div class=\"command\"><pre>{}</pre></div><p>{}, reports by seed: {}</p>",
+                   Escape(test.test->command), Escape(test.test->name), SeedLinks(test, nullptr));
   }
   return html;
 }
@@ -276,7 +281,7 @@ std::string NightPage(const NightDigest& digest, const std::string& trend) {
                                 const std::string& html) {
     frame.navigation += LinkTo("#" + id, title);
     frame.body +=
-        "<section class=\"night\" id=\"" + id + "\"><h2>" + title + "</h2>" + html + "</section>";
+        Format("<section class=\"night\" id=\"{}\"><h2>{}</h2>{}</section>", id, title, html);
   };
   if (digest.tests.size() > 1) frame.body += kFilterOfTests;
   if (!digest.against.empty()) section("changes", "Changes", ChangeTable(digest));
@@ -298,8 +303,8 @@ std::string NightPage(const NightDigest& digest, const std::string& trend) {
     section("tests", "All tests", AllTests(digest.tests));
   if (const std::string notes = NotesOfTests(digest.tests); !notes.empty())
     section("notes", "About the tests", notes);
-  frame.footer = "Written by Cleave " + Escape(digest.night->cleave) +
-                 " · the night's seed: <code>" + Escape(digest.night->seed) + "</code>";
+  frame.footer = Format("Written by Cleave {} · the night's seed: <code>{}</code>",
+                        Escape(digest.night->cleave), Escape(digest.night->seed));
   for (const char* file : {"summary.json", "summary.md", "junit.xml"})
     frame.footer += " · " + LinkTo(file, file);
   return RenderFrame(frame);

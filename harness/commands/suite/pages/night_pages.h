@@ -26,6 +26,6 @@ std::string NightText(const NightDigest& digest, bool terminal = false);
 std::string SearchScreen(const NightDigest& digest);
 /// The same for a suite. The page has the commands that repeat and accept a finding.
 std::string NightScreen(const NightDigest& digest,
-                        const std::function<std::string(const Sighting&)>& next_command);
+                        const std::function<std::string(const Occurrence&)>& next_command);
 
 }  // namespace cleave

@@ -2,8 +2,9 @@
 #include <algorithm>
 #include <set>
 #include <span>
-#include <sstream>
 
+#include "harness/base/format.h"
+#include "harness/base/split.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/commands/suite/pages/coverage.h"
@@ -26,7 +27,9 @@ std::span<const Item> FirstOf(const std::vector<Item>& items, size_t most) {
 }
 
 std::string LeftOut(size_t all, size_t most, const std::string& noun) {
-  return all <= most ? "" : "\nindex.html has " + CountOf(all - most, "more " + noun) + ".\n";
+  return all <= most
+             ? ""
+             : Format("\nindex.html has {}.\n", CountOf(all - most, Format("more {}", noun)));
 }
 
 std::string OneLine(const std::string& text) {
@@ -46,30 +49,31 @@ std::string Markdown(const std::string& text) {
 }
 
 std::string GroupTitle(const RunGroup& group) {
-  return HeadingOfGroup(group) + (group.broken_build ? ": " : ": " + group.cause + ", ") +
+  return HeadingOfGroup(group) + (group.broken_build ? ": " : Format(": {}, ", group.cause)) +
          CountOf(group.runs, "run") + (group.ticket.empty() ? "" : ", " + group.ticket);
 }
 
 std::string OtherKindsLine(const RunGroup& group) {
   std::vector<std::string> kinds;
-  for (const Sighting& sighting : group.finding.sightings) kinds.push_back(sighting.anomaly->kind);
-  return kinds.size() < 2 ? "" : "  " + OneLine("Seen as: " + Join(kinds)) + "\n";
+  for (const Occurrence& occurrence : group.finding.occurrences)
+    kinds.push_back(occurrence.anomaly->kind);
+  return kinds.size() < 2 ? "" : Format("  {}\n", OneLine(Format("Seen as: {}", Join(kinds))));
 }
 
 std::string ShrunkLines(const RunGroup& group, const NightRun& run) {
   const Json& shrunk = run.explored.shrunk;
   if (!group.ShrunkIn(run) || !shrunk.contains("command")) return "";
-  return "  " + OneLine(TextAt(shrunk, "summary")) + "\n    " + OneLine(TextAt(shrunk, "command")) +
-         "\n";
+  return Format("  {}\n    {}\n", OneLine(TextAt(shrunk, "summary")),
+                OneLine(TextAt(shrunk, "command")));
 }
 
 /// Nobody should accept a failure that was not shown.
 std::string AlsoLines(const RunGroup& group, const NightRun& run, const std::string& before,
                       std::string (*escape)(const std::string&)) {
-  const std::vector<Sighting> shown = group.Shown(run);
+  const std::vector<Occurrence> shown = group.Shown(run);
   std::string text;
   for (size_t i = 1; i < shown.size(); ++i) {
-    text += before + escape("Also: " + SentenceOf(*shown[i].anomaly)) + "\n";
+    text += Format("{}{}\n", before, escape(Format("Also: {}", SentenceOf(*shown[i].anomaly))));
   }
   return text;
 }
@@ -79,12 +83,14 @@ std::string AdviceLines(const NightDigest& digest, const RunGroup& group, const 
                         const std::string& before, std::string (*escape)(const std::string&)) {
   const std::vector<std::string> ids = group.KnownIds(test);
   std::string covers = group.Covers(*digest.night, test);
-  if (!covers.empty()) covers = before + escape(covers) + "\n";
+  if (!covers.empty()) covers = Format("{}{}\n", before, escape(covers));
   if (ids.empty()) return covers;
   std::string text;
-  if (const PublishedBug* bug = group.Bug(test)) text = before + escape(WordsOfBug(*bug)) + "\n";
-  return text + before + escape("To accept it: " + KnownText(*digest.night, *test.test, ids)) +
-         "\n" + covers;
+  if (const PublishedBug* bug = group.Bug(test))
+    text = Format("{}{}\n", before, escape(WordsOfBug(*bug)));
+  return text + before +
+         escape(Format("To accept it: {}", KnownText(*digest.night, *test.test, ids))) + "\n" +
+         covers;
 }
 
 std::string CoverageLines(const NightDigest& digest, const std::string& before,
@@ -92,7 +98,8 @@ std::string CoverageLines(const NightDigest& digest, const std::string& before,
   std::string text;
   for (const TestDigest& test : digest.tests) {
     const std::string covered = CoverageSentence(test);
-    if (!covered.empty()) text += before + escape(test.test->name + ": " + covered) + "\n";
+    if (!covered.empty())
+      text += Format("{}{}\n", before, escape(Format("{}: {}", test.test->name, covered)));
   }
   return text;
 }
@@ -104,21 +111,21 @@ std::string EffortLine(const NightDigest& digest) {
   for (const NightRun& run : digest.night->runs) {
     if (const auto effort = run.first.judgement.effort) sum.Add(*effort);
   }
-  return sum.nodes == 0 ? "" : "  effort of all runs: " + sum.Words() + "\n";
+  return sum.nodes == 0 ? "" : Format("  effort of all runs: {}\n", sum.Words());
 }
 
 std::string DifferencesNote(const TestChange& test) {
-  return test.differences.empty() ? "" : "; changed " + test.differences;
+  return test.differences.empty() ? "" : Format("; changed {}", test.differences);
 }
 
 std::string ChangesMarkdown(const NightDigest& digest) {
-  std::string text = "\n### Changes since " + Markdown(digest.against) + "\n\n";
+  std::string text = Format("\n### Changes since {}\n\n", Markdown(digest.against));
   if (digest.changes.empty()) return text + "No test failed in either suite run.\n";
   text += "| change | test | before | now | finding |\n|---|---|---|---|---|\n";
   for (const TestChange& test : FirstOf(digest.changes, kMostChanges)) {
-    text += "| " + test.change + " | " + Markdown(test.test) + " | " + Markdown(test.before) +
-            " | " + Markdown(test.now + DifferencesNote(test)) + " | " + Markdown(test.finding) +
-            " |\n";
+    text += Format("| {} | {} | {} | {} | {} |\n", test.change, Markdown(test.test),
+                   Markdown(test.before), Markdown(test.now + DifferencesNote(test)),
+                   Markdown(test.finding));
   }
   return text + LeftOut(digest.changes.size(), kMostChanges, "change");
 }
@@ -127,8 +134,8 @@ std::string FindingsMarkdown(const NightDigest& digest) {
   if (IsSearch(*digest.night) && digest.against.empty()) return "";
   std::string text;
   for (const FindingBrief& brief : BriefsOfNight(digest, kMostGroups)) {
-    text += "\n- **" + Markdown(brief.title) + "**\n";
-    for (const std::string& line : brief.lines) text += "  - " + Markdown(line) + "\n";
+    text += Format("\n- **{}**\n", Markdown(brief.title));
+    for (const std::string& line : brief.lines) text += Format("  - {}\n", Markdown(line));
   }
   return text;
 }
@@ -136,29 +143,29 @@ std::string FindingsMarkdown(const NightDigest& digest) {
 }  // namespace
 
 std::string NightMarkdown(const NightDigest& digest) {
-  std::string text = "## " + Markdown(digest.title) + ": " + VerdictName(digest.verdict()) +
-                     "\n\n" + digest.headline + "\n";
+  std::string text = Format("## {}: {}\n\n{}\n", Markdown(digest.title),
+                            VerdictName(digest.verdict()), digest.headline);
   if (const std::string builds = digest.BuildWords(); !builds.empty())
-    text += "\n" + Markdown(builds) + "\n";
-  if (!digest.calm_failure.empty()) text += "\n" + Markdown(digest.calm_failure) + "\n";
+    text += Format("\n{}\n", Markdown(builds));
+  if (!digest.calm_failure.empty()) text += Format("\n{}\n", Markdown(digest.calm_failure));
   text += PromisesMarkdown(digest, Markdown) + FindingsMarkdown(digest);
   for (const std::string& problem : digest.night->problems)
-    text += "\n> " + Markdown(problem) + "\n";
+    text += Format("\n> {}\n", Markdown(problem));
   for (const auto& warning : WarningsOfNight(digest)) {
-    text += "\n> Warning: " + Markdown(warning.test) + "\n";
-    for (const std::string& line : warning.lines) text += "> - " + Markdown(line) + "\n";
+    text += Format("\n> Warning: {}\n", Markdown(warning.test));
+    for (const std::string& line : warning.lines) text += Format("> - {}\n", Markdown(line));
   }
-  for (const std::string& line : digest.gaps.lines) text += "\n" + Markdown(line) + "\n";
+  for (const std::string& line : digest.gaps.lines) text += Format("\n{}\n", Markdown(line));
   text += CoverageLines(digest, "\n", Markdown);
   if (!digest.against.empty()) text += ChangesMarkdown(digest);
   for (const RunGroup& group : FirstOf(digest.groups, kMostGroups)) {
-    text += "\n### " + Markdown(GroupTitle(group)) + "\n";
+    text += Format("\n### {}\n", Markdown(GroupTitle(group)));
     for (const TestDigest& test : FirstOf(group.tests, kMostTestsOfGroup)) {
       const NightRun& run = *test.runs.front();
-      text += "\n**" + Markdown(test.test->name) + "**: " + Markdown(group.Sentence(run)) +
-              " See " + Markdown(group.Link(run)) + ".\n\n    " + OneLine(test.Command(run)) +
-              "\n" + AlsoLines(group, run, "\n", Markdown) +
-              AdviceLines(digest, group, test, "\n", Markdown);
+      text += Format("\n**{}**: {} See {}.\n\n    {}\n{}{}", Markdown(test.test->name),
+                     Markdown(group.Sentence(run)), Markdown(group.Link(run)),
+                     OneLine(test.Command(run)), AlsoLines(group, run, "\n", Markdown),
+                     AdviceLines(digest, group, test, "\n", Markdown));
     }
     text += LeftOut(group.tests.size(), kMostTestsOfGroup, "test");
   }
@@ -170,8 +177,9 @@ std::string IdsText(const NightDigest& digest) {
   for (const RunGroup& group : digest.groups) {
     const std::vector<std::string> ids = group.KnownIds(group.tests[0]);
     if (ids.empty()) continue;
-    text += "\n# " + OneLine(group.cause + ": " + group.Sentence(*group.tests[0].runs[0])) + "\n";
-    text += "# " + OneLine(group.Covers(*digest.night, group.tests[0])) + "\n";
+    text += Format("\n# {}\n",
+                   OneLine(Format("{}: {}", group.cause, group.Sentence(*group.tests[0].runs[0]))));
+    text += Format("# {}\n", OneLine(group.Covers(*digest.night, group.tests[0])));
     text += Join(ids, "\n") + "\n";
   }
   std::set<std::string> accepted;
@@ -187,23 +195,24 @@ std::string IdsText(const NightDigest& digest) {
 }
 
 static std::string GroupText(const NightDigest& digest, const RunGroup& group) {
-  std::string text = "\n" + OneLine(GroupTitle(group)) + "\n";
+  std::string text = Format("\n{}\n", OneLine(GroupTitle(group)));
   if (group.broken_build) {
     std::set<std::string> told;
     for (const TestDigest& test : group.tests) {
       if (!told.insert(test.runs.front()->first.build.Name()).second) continue;
-      std::istringstream lines(test.runs.front()->sentence);
-      for (std::string line; std::getline(lines, line);) text += "  " + OneLine(line) + "\n";
+      for (const std::string& line : SplitLines(test.runs.front()->sentence))
+        text += Format("  {}\n", OneLine(line));
     }
     return text;
   }
   for (const TestDigest& test : FirstOf(group.tests, kMostTestsOfGroup)) {
     const NightRun& run = *test.runs.front();
-    text += "  " + OneLine(test.test->name + ": " + group.Sentence(run)) + "\n    " +
-            OneLine(test.Command(run)) + "\n" + AlsoLines(group, run, "  ", OneLine) +
-            OtherKindsLine(group) + ShrunkLines(group, run);
+    text += Format("  {}\n    {}\n{}{}{}",
+                   OneLine(Format("{}: {}", test.test->name, group.Sentence(run))),
+                   OneLine(test.Command(run)), AlsoLines(group, run, "  ", OneLine),
+                   OtherKindsLine(group), ShrunkLines(group, run));
     if (const std::string words = NotShrunkWords(group); !words.empty())
-      text += "  " + OneLine(words) + "\n";
+      text += Format("  {}\n", OneLine(words));
     text += AdviceLines(digest, group, test, "  ", OneLine);
   }
   return text + LeftOut(group.tests.size(), kMostTestsOfGroup, "test");
@@ -212,33 +221,35 @@ static std::string GroupText(const NightDigest& digest, const RunGroup& group) {
 static std::string ChangesText(const NightDigest& digest) {
   std::string text;
   if (!digest.against.empty()) {
-    text +=
-        "\nChanges since " + OneLine(digest.against) + (digest.changes.empty() ? ": none\n" : "\n");
+    text += Format("\nChanges since {}{}", OneLine(digest.against),
+                   digest.changes.empty() ? ": none\n" : "\n");
   }
   for (const TestChange& test : FirstOf(digest.changes, kMostChanges)) {
-    text += OneLine("  " + test.change + ": " + test.test + " (before: " + test.before +
-                    "; now: " + test.now + DifferencesNote(test)) +
-            ")\n    " + OneLine(test.finding + ": " + test.history) + "\n";
+    text += Format("{})\n    {}\n",
+                   OneLine(Format("  {}: {} (before: {}; now: {}{}", test.change, test.test,
+                                  test.before, test.now, DifferencesNote(test))),
+                   OneLine(Format("{}: {}", test.finding, test.history)));
   }
   return text + LeftOut(digest.changes.size(), kMostChanges, "change");
 }
 
 /// The verdict, then `findings`, and then all that qualifies the verdict.
 static std::string VerdictText(const NightDigest& digest, const std::string& findings = "") {
-  std::string text = "\n" + Uppercase(VerdictName(digest.verdict())) + ": " + digest.headline +
-                     "\n" + PromisesText(digest, OneLine) + findings;
-  for (const std::string& problem : digest.night->problems) text += "  " + OneLine(problem) + "\n";
-  for (const std::string& line : digest.gaps.lines) text += "  " + OneLine(line) + "\n";
+  std::string text = Format("\n{}: {}\n{}{}", Uppercase(VerdictName(digest.verdict())),
+                            digest.headline, PromisesText(digest, OneLine), findings);
+  for (const std::string& problem : digest.night->problems)
+    text += Format("  {}\n", OneLine(problem));
+  for (const std::string& line : digest.gaps.lines) text += Format("  {}\n", OneLine(line));
   for (const auto& warning : WarningsOfNight(digest)) {
-    text += "  warning: " + OneLine(warning.test) + "\n";
-    for (const std::string& line : warning.lines) text += "    " + OneLine(line) + "\n";
+    text += Format("  warning: {}\n", OneLine(warning.test));
+    for (const std::string& line : warning.lines) text += Format("    {}\n", OneLine(line));
   }
   return text + EffortLine(digest) + CoverageLines(digest, "  ", OneLine);
 }
 
 std::string NightText(const NightDigest& digest, bool terminal) {
   std::string text;
-  if (!digest.calm_failure.empty()) text = "\n" + OneLine(digest.calm_failure) + "\n";
+  if (!digest.calm_failure.empty()) text = Format("\n{}\n", OneLine(digest.calm_failure));
   for (const RunGroup& group : FirstOf(digest.groups, kMostGroups)) {
     text += GroupText(digest, group);
   }
@@ -248,7 +259,7 @@ std::string NightText(const NightDigest& digest, bool terminal) {
 
 std::string SearchScreen(const NightDigest& digest) {
   std::string others, advice;
-  if (!digest.calm_failure.empty()) advice = "  " + OneLine(digest.calm_failure) + "\n";
+  if (!digest.calm_failure.empty()) advice = Format("  {}\n", OneLine(digest.calm_failure));
   for (const RunGroup& group : FirstOf(digest.groups, kMostGroups)) {
     // The table has the findings, also the accepted ones.
     if (!group.finding.runs.empty()) {
@@ -262,7 +273,7 @@ std::string SearchScreen(const NightDigest& digest) {
 }
 
 std::string NightScreen(const NightDigest& digest,
-                        const std::function<std::string(const Sighting&)>& next_command) {
+                        const std::function<std::string(const Occurrence&)>& next_command) {
   constexpr size_t kMostOnScreen = 8;
   if (digest.promises_tell_all) return VerdictText(digest);
   std::string others, findings;
@@ -271,11 +282,11 @@ std::string NightScreen(const NightDigest& digest,
       others += GroupText(digest, group);
   }
   for (const FindingBrief& brief : BriefsOfNight(digest, kMostOnScreen)) {
-    findings += "  " + OneLine(brief.title) + "\n";
-    for (const std::string& line : brief.lines) findings += "    " + OneLine(line) + "\n";
+    findings += Format("  {}\n", OneLine(brief.title));
+    for (const std::string& line : brief.lines) findings += Format("    {}\n", OneLine(line));
     const SeenAnomaly* const seen = brief.example.anomaly;
     if (brief.fails && seen != nullptr && seen->bug.by_design.empty())
-      findings += "    Next: " + OneLine(next_command(brief.example)) + "\n";
+      findings += Format("    Next: {}\n", OneLine(next_command(brief.example)));
   }
   findings += LeftOut(digest.findings.size(), kMostOnScreen, "finding");
   return others + VerdictText(digest, findings);

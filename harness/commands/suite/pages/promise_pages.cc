@@ -1,6 +1,7 @@
 // See promise_pages.h.
 #include "harness/commands/suite/pages/promise_pages.h"
 
+#include "harness/base/format.h"
 #include "harness/commands/suite/pages/night_findings.h"
 #include "reports/html.h"
 
@@ -8,7 +9,7 @@ namespace cleave {
 namespace {
 
 std::string ReportOfPromise(const PromiseResult& one) {
-  if (one.anomaly != nullptr) return Sighting{one.run, one.anomaly}.Link();
+  if (one.anomaly != nullptr) return Occurrence{one.run, one.anomaly}.Link();
   return one.run == nullptr ? "" : EvidencePath(one.run->first);
 }
 
@@ -18,15 +19,16 @@ std::string PromisesHtml(const NightDigest& digest) {
   constexpr const char* kBadges[] = {"badge invalid", "badge unknown", "badge valid", "badge"};
   std::string html;
   for (const PromiseResult& one : digest.promises) {
-    html += "<p class=\"why promise\">" +
-            Span(kBadges[static_cast<size_t>(one.state)], PromiseStateName(one.state)) + " <b>" +
-            Escape(one.promise->test) + "</b><br>" + Escape(one.promise->words) + "<br>" +
-            Span(one.state == PromiseState::kBroken ? "" : "quiet", one.evidence);
-    if (one.run != nullptr) html += " <a href=\"" + Escape(ReportOfPromise(one)) + "\">Report</a>";
+    html += Format("<p class=\"why promise\">{} <b>{}</b><br>{}<br>{}",
+                   Span(kBadges[static_cast<size_t>(one.state)], PromiseStateName(one.state)),
+                   Escape(one.promise->test), Escape(one.promise->words),
+                   Span(one.state == PromiseState::kBroken ? "" : "quiet", one.evidence));
+    if (one.run != nullptr)
+      html += Format(" <a href=\"{}\">Report</a>", Escape(ReportOfPromise(one)));
     if (one.anomaly != nullptr && !one.anomaly->bug.id.empty()) {
       PublishedBug bug = one.anomaly->bug;
       bug.link.clear();  // The failure further down has it.
-      html += "<br><span class=\"quiet\">" + WithCode(WordsOfBug(bug)) + "</span>";
+      html += Format("<br><span class=\"quiet\">{}</span>", WithCode(WordsOfBug(bug)));
     }
     html += "</p>";
   }
@@ -36,10 +38,11 @@ std::string PromisesHtml(const NightDigest& digest) {
 std::string PromisesText(const NightDigest& digest, std::string (*escape)(const std::string&)) {
   std::string text;
   for (const PromiseResult& one : digest.promises) {
-    text += "  " + escape(one.promise->test + ": " + PromiseStateName(one.state)) + "\n    " +
-            escape(one.promise->words) + "\n    " + escape(one.evidence) + "\n";
+    text += Format("  {}\n    {}\n    {}\n",
+                   escape(Format("{}: {}", one.promise->test, PromiseStateName(one.state))),
+                   escape(one.promise->words), escape(one.evidence));
     if (one.anomaly != nullptr && !one.anomaly->bug.id.empty())
-      text += "    " + escape(WordsOfBug(one.anomaly->bug)) + "\n";
+      text += Format("    {}\n", escape(WordsOfBug(one.anomaly->bug)));
   }
   return text;
 }
@@ -48,8 +51,8 @@ std::string PromisesMarkdown(const NightDigest& digest, std::string (*escape)(co
   if (digest.promises.empty()) return "";
   std::string text = "\n| test | promise | result | evidence |\n|---|---|---|---|\n";
   for (const PromiseResult& one : digest.promises) {
-    text += "| " + escape(one.promise->test) + " | " + escape(one.promise->words) + " | " +
-            PromiseStateName(one.state) + " | " + escape(one.evidence) + " |\n";
+    text += Format("| {} | {} | {} | {} |\n", escape(one.promise->test), escape(one.promise->words),
+                   PromiseStateName(one.state), escape(one.evidence));
   }
   return text;
 }

@@ -5,6 +5,7 @@
 #include <cmath>
 #include <optional>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/commands/suite/pages/folding.h"
 #include "harness/commands/suite/pages/trend_findings.h"
@@ -44,9 +45,9 @@ TrendPoint Quartiles(const TestDigest& test, double RunAttempt::* figure) {
 }
 
 /// The place in its run's report: "#anomaly-2", or "".
-std::string AnchorOfSighting(const Sighting& sighting) {
-  if (sighting.anomaly == nullptr) return "";
-  return sighting.Link().substr(EvidencePath(sighting.run->first).size());
+std::string AnchorOfOccurrence(const Occurrence& occurrence) {
+  if (occurrence.anomaly == nullptr) return "";
+  return occurrence.Link().substr(EvidencePath(occurrence.run->first).size());
 }
 
 /// `folder` is that of the night's page, and ends with a slash unless it is empty.
@@ -102,20 +103,20 @@ std::string TrendCharts(const std::vector<TrendNight>& nights, const std::string
     }
     for (const std::string& build : builds) html += ChartOfFigure(nights, test, figure, build);
   }
-  return "<div class=\"trend\">" + html + "</div>";
+  return Format("<div class=\"trend\">{}</div>", html);
 }
 
 std::string RateWords(size_t failures, size_t decided) {
   if (decided == 0) return "no run has a verdict";
-  return Grouped(failures) + " of " + CountOf(decided, "run") + " failed";
+  return Format("{} of {} failed", Grouped(failures), CountOf(decided, "run"));
 }
 
 std::string TrendHeadline(const TrendNight& last, const std::vector<NightFinding>& findings) {
-  std::string text =
-      "In the last suite run " + RateWords(last.failures - last.accepted, last.decided) +
-      (last.accepted > 0 ? ", and " + Grouped(last.accepted) + " showed a known failure." : ".");
+  std::string text = Format(
+      "In the last suite run {}{}", RateWords(last.failures - last.accepted, last.decided),
+      last.accepted > 0 ? Format(", and {} showed a known failure.", Grouped(last.accepted)) : ".");
   if (last.verdict == Verdict::kUnknown)
-    text = "The last suite run has no verdict." + (last.runs > 0 ? " " + last.headline : "");
+    text = Format("The last suite run has no verdict.{}", last.runs > 0 ? " " + last.headline : "");
   const size_t open =
       std::ranges::count_if(findings, [](const NightFinding& one) { return !one.news.closed(); });
   if (open == 0) return text;
@@ -135,12 +136,13 @@ std::string NightTable(const std::vector<TrendNight>& nights) {
     builds.reserve(night->builds.size());
     for (const TestedBuild& build : night->builds) builds.push_back(build.Title());
     rows.push_back({night->link.empty() ? Span("mark", night->label)
-                                        : "<a class=\"mark\" href=\"" + Escape(night->link) +
-                                              "\">" + Escape(night->label) + "</a>",
+                                        : Format("<a class=\"mark\" href=\"{}\">{}</a>",
+                                                 Escape(night->link), Escape(night->label)),
                     BadgeOfNight(*night),
-                    night->runs == 0 ? "no runs"
-                                     : Grouped(night->failures - night->accepted) + " of " +
-                                           Grouped(night->decided),
+                    night->runs == 0
+                        ? "no runs"
+                        : Format("{} of {}", Grouped(night->failures - night->accepted),
+                                 Grouped(night->decided)),
                     night->accepted == 0 ? "" : Grouped(night->accepted),
                     night->runs == night->decided ? "" : Grouped(night->runs - night->decided),
                     Escape(Join(builds))});
@@ -166,11 +168,12 @@ std::string TrendsByTest(const std::vector<TrendNight>& nights) {
     std::string html;
     for (const auto& [name, sum] : part) {
       charted += std::max<size_t>(nights.size(), 20);  // the axes take room too
-      std::string words = name + ": " + RateWords(sum.failures, sum.decided);
+      std::string words = Format("{}: {}", name, RateWords(sum.failures, sum.decided));
       if (sum.decided > 0)
         words += ", " + TrendWords(FailureRate(sum.failures, sum.decided), TrendUnit::kShare);
-      html += charted <= kMostChartedPoints ? Fold(words, TrendCharts(nights, name), "test-charts")
-                                            : "<p class=\"test-charts\">" + Escape(words) + "</p>";
+      html += charted <= kMostChartedPoints
+                  ? Fold(words, TrendCharts(nights, name), "test-charts")
+                  : Format("<p class=\"test-charts\">{}</p>", Escape(words));
     }
     return html;
   });
@@ -207,10 +210,10 @@ TrendNight TrendOf(const Night& night, const std::string& link) {
     trend.tests[test.test->name] = TrendOfTest(test, folder);
   }
   for (const NightFinding& finding : digest.findings) {
-    const Sighting example = folder ? ExampleOf(finding, digest) : Sighting();
+    const Occurrence example = folder ? ExampleOf(finding, digest) : Occurrence();
     if (example.run == nullptr) continue;
     trend.tests[finding.news.test].reports[finding.news.stem] =
-        *folder + RelativeLink(EvidencePath(example.run->first)) + AnchorOfSighting(example);
+        *folder + RelativeLink(EvidencePath(example.run->first)) + AnchorOfOccurrence(example);
   }
   return trend;
 }
@@ -221,29 +224,29 @@ std::string TrendPage(std::vector<TrendNight> nights, size_t left_out) {
   const TrendNight& last = nights.back();
   const std::vector<NightFinding> findings = FindingsOfTrend(nights);
   Frame frame;
-  frame.title = "Trend of " + last.suite;
+  frame.title = Format("Trend of {}", last.suite);
   frame.navigation =
       R"(<a href="#grid">Grid</a><a href="#tests">By test</a><a href="#nights">Nights</a>)";
   if (!findings.empty()) frame.navigation.insert(0, R"(<a href="#findings">Findings</a>)");
   std::string gaps;
-  for (const std::string& line : last.gaps) gaps += "<p class=\"why\">" + Escape(line) + "</p>";
+  for (const std::string& line : last.gaps) gaps += Format("<p class=\"why\">{}</p>", Escape(line));
   const std::string older = left_out == 0
                                 ? ""
-                                : "<p class=\"quiet\">This page leaves out " +
-                                      CountOf(left_out, "older suite run") +
-                                      ". <code>cleave trend FOLDER/*</code> draws them all.</p>";
-  frame.body =
-      "<div class=\"banner " + std::string(VerdictName(last.verdict)) + "\"><p class=\"what\">" +
-      Escape(frame.title + " · " + CountOf(nights.size(), "suite run")) + "</p><h1>" +
-      Escape(TrendHeadline(last, findings)) + "</h1>" + gaps + "</div>" + older + kFilterOfTests +
-      TrendFindings(findings, nights) + "<section id=\"grid\"><h2>Tests and nights</h2>" +
-      TrendGrid(nights) +
-      "</section><section id=\"tests\"><h2>By test</h2><p class=\"quiet\">The bars of the failure "
-      "rate show its 95 % confidence interval. It includes known failures, but no runs without a "
-      "verdict. Times are medians over the runs of a suite run, with bars between the "
-      "quartiles.</p>" +
-      TrendsByTest(nights) + "</section><section id=\"nights\"><h2>Nights</h2>" +
-      NightTable(nights) + "</section>";
+                                : Format(
+                                      "<p class=\"quiet\">This page leaves out {}. <code>cleave "
+                                      "trend FOLDER/*</code> draws them all.</p>",
+                                      CountOf(left_out, "older suite run"));
+  frame.body = Format(
+      "<div class=\"banner {}\"><p class=\"what\">{}</p><h1>{}</h1>{}</div>{}{}{}<section "
+      "id=\"grid\"><h2>Tests and nights</h2>{}</section><section id=\"tests\"><h2>By test</h2><p "
+      "class=\"quiet\">The bars of the failure rate show its 95 % confidence interval. It includes "
+      "known failures, but no runs without a verdict. Times are medians over the runs of a suite "
+      "run, with bars between the quartiles.</p>{}</section><section "
+      "id=\"nights\"><h2>Nights</h2>{}</section>",
+      VerdictName(last.verdict),
+      Escape(Format("{} · {}", frame.title, CountOf(nights.size(), "suite run"))),
+      Escape(TrendHeadline(last, findings)), gaps, older, kFilterOfTests,
+      TrendFindings(findings, nights), TrendGrid(nights), TrendsByTest(nights), NightTable(nights));
   frame.footer = "Written by Cleave.";
   return RenderFrame(frame);
 }

@@ -5,6 +5,7 @@
 #include <cmath>
 #include <cstdio>
 
+#include "harness/base/format.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
 
@@ -17,8 +18,8 @@ constexpr double kPlotLeft = 62, kPlotRight = 396, kPlotTop = 10, kPlotBottom = 
 std::string Pixel(double coordinate) { return std::to_string(std::lround(coordinate)); }
 
 std::string ChartLabel(double x, double y, const char* anchor, const std::string& text) {
-  return "<text x=\"" + Pixel(x) + "\" y=\"" + Pixel(y) + "\" text-anchor=\"" + anchor + "\">" +
-         Escape(text) + "</text>";
+  return Format("<text x=\"{}\" y=\"{}\" text-anchor=\"{}\">{}</text>", Pixel(x), Pixel(y), anchor,
+                Escape(text));
 }
 
 /// A round number above all intervals, whose half is round too.
@@ -42,8 +43,8 @@ std::string TrendValue(double value, TrendUnit unit) {
 
 std::string TrendWords(const TrendPoint& point, TrendUnit unit) {
   if (point.low == point.high) return TrendValue(point.value, unit);
-  return TrendValue(point.value, unit) + " (" + TrendValue(point.low, unit) + " to " +
-         TrendValue(point.high, unit) + ")";
+  return Format("{} ({} to {})", TrendValue(point.value, unit), TrendValue(point.low, unit),
+                TrendValue(point.high, unit));
 }
 
 std::string TrendChart(const std::string& title, TrendUnit unit,
@@ -56,7 +57,7 @@ std::string TrendChart(const std::string& title, TrendUnit unit,
   };
   std::string grid, labels, line, intervals, dots;
   for (const double value : {0.0, end / 2, end}) {
-    grid += "M" + Pixel(kPlotLeft) + " " + Pixel(y(value)) + "H" + Pixel(kPlotRight);
+    grid += Format("M{} {}H{}", Pixel(kPlotLeft), Pixel(y(value)), Pixel(kPlotRight));
     labels +=
         ChartLabel(kPlotLeft - 6, y(value) + 4, "end", value == 0 ? "0" : TrendValue(value, unit));
   }
@@ -67,16 +68,17 @@ std::string TrendChart(const std::string& title, TrendUnit unit,
     if (point.value < 0) continue;
     const std::string x = Pixel(kPlotLeft + step * (static_cast<double>(i) + 0.5));
     line += (i > 0 && points[i - 1].value >= 0 ? "L" : "M") + x + " " + Pixel(y(point.value));
-    intervals += "M" + x + " " + Pixel(y(point.low)) + "V" + Pixel(y(point.high));
-    dots += "<circle cx=\"" + x + "\" cy=\"" + Pixel(y(point.value)) + "\" r=\"" +
-            (step < 6 ? "1" : "2.5") + "\"><title>" +
-            Escape(nights[i] + ": " + TrendWords(point, unit)) + "</title></circle>";
+    intervals += Format("M{} {}V{}", x, Pixel(y(point.low)), Pixel(y(point.high)));
+    dots += Format("<circle cx=\"{}\" cy=\"{}\" r=\"{}\"><title>{}</title></circle>", x,
+                   Pixel(y(point.value)), step < 6 ? "1" : "2.5",
+                   Escape(Format("{}: {}", nights[i], TrendWords(point, unit))));
   }
-  const std::string head = "<div><h4>" + Escape(title) + "</h4>";
-  if (dots.empty()) return head + "<p class=\"quiet\">No run has measured this.</p></div>";
-  return head + "<svg viewBox=\"0 0 400 180\" role=\"img\" aria-label=\"" + Escape(title) +
-         "\"><path class=\"grid\" d=\"" + grid + "\"/><path class=\"interval\" d=\"" + intervals +
-         "\"/><path d=\"" + line + "\"/>" + dots + labels + "</svg></div>";
+  const std::string head = Format("<div><h4>{}</h4>", Escape(title));
+  if (dots.empty()) return Format("{}<p class=\"quiet\">No run has measured this.</p></div>", head);
+  return Format(
+      "{}<svg viewBox=\"0 0 400 180\" role=\"img\" aria-label=\"{}\"><path class=\"grid\" "
+      "d=\"{}\"/><path class=\"interval\" d=\"{}\"/><path d=\"{}\"/>{}{}</svg></div>",
+      head, Escape(title), grid, intervals, line, dots, labels);
 }
 
 }  // namespace cleave

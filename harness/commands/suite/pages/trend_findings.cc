@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/commands/suite/pages/history_html.h"
 #include "reports/html.h"
@@ -54,11 +55,12 @@ std::string NightCellHtml(const NightOfFinding& cell, const TrendNight& night) {
   const auto& [style, words] = kStylesAndWords[cell.kind];
   std::string count;
   if (cell.kind == NightOfFinding::kPassed) count = CountOf(cell.runs, "run");
-  if (cell.failures > 0) count = Grouped(cell.failures) + " of " + Grouped(cell.runs);
+  if (cell.failures > 0) count = Format("{} of {}", Grouped(cell.failures), Grouped(cell.runs));
   const std::string day = night.label.substr(std::min<size_t>(5, night.label.size()), 5);
-  return std::string("<li class=\"") + style + "\"><a title=\"" + Escape(night.label) + "\"" +
-         (cell.link.empty() ? "" : " href=\"" + Escape(cell.link) + "\"") + ">" + Span("day", day) +
-         "<b>" + words + "</b>" + (count.empty() ? "" : " " + count) + "</a></li>";
+  return Format("<li class=\"{}\"><a title=\"{}\"{}>{}<b>{}</b>{}</a></li>", style,
+                Escape(night.label),
+                cell.link.empty() ? "" : Format(" href=\"{}\"", Escape(cell.link)),
+                Span("day", day), words, count.empty() ? "" : " " + count);
 }
 
 std::string RowOfTrendFinding(const NightFinding& finding, std::span<const TrendNight> nights) {
@@ -72,14 +74,14 @@ std::string RowOfTrendFinding(const NightFinding& finding, std::span<const Trend
   for (const auto& [test, needs] : finding.needs) tests.push_back(test);
   const std::string where = (tests.size() == 1 ? "in the test " : "in the tests ") +
                             Shorten(Join(tests), 200) +
-                            (news.ticket.empty() ? "" : ", accepted by " + news.ticket);
+                            (news.ticket.empty() ? "" : Format(", accepted by {}", news.ticket));
   std::string cells;
   const std::vector<NightOfFinding> all = NightsOfFinding(finding, nights);
   for (size_t i = 0; i < all.size(); ++i) cells += NightCellHtml(all[i], nights[i]);
-  return "<article><header><h3>" + Escape(news.name) + "</h3>" +
-         Span(style, (news.closed() ? "" : "open: ") + std::string(StateName(news.state))) +
-         Span("quiet", where) + "</header><ol class=\"strip\">" + cells + "</ol>" +
-         HistoryHtml(news) + "</article>";
+  return Format("<article><header><h3>{}</h3>{}{}</header><ol class=\"strip\">{}</ol>{}</article>",
+                Escape(news.name),
+                Span(style, (news.closed() ? "" : "open: ") + std::string(StateName(news.state))),
+                Span("quiet", where), cells, HistoryHtml(news));
 }
 
 }  // namespace
@@ -141,11 +143,12 @@ std::string TrendFindings(const std::vector<NightFinding>& findings,
       html += RowOfTrendFinding(finding, nights.last(std::min(nights.size(), kMostCells)));
     }
   }
-  if (left_out > 0) html += "<p>" + Grouped(left_out) + " closed findings are left out.</p>";
-  return "<section id=\"findings\"><h2>Findings</h2><p class=\"quiet\">Each cell is a night, and "
-         "the newest comes last. A night has not looked for a finding if none of its runs could "
-         "have shown it.</p>" +
-         html + "</section>";
+  if (left_out > 0) html += Format("<p>{} closed findings are left out.</p>", Grouped(left_out));
+  return Format(
+      "<section id=\"findings\"><h2>Findings</h2><p class=\"quiet\">Each cell is a night, and the "
+      "newest comes last. A night has not looked for a finding if none of its runs could have "
+      "shown it.</p>{}</section>",
+      html);
 }
 
 }  // namespace cleave

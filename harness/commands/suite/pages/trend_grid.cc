@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/commands/suite/pages/folding.h"
 #include "reports/html.h"
@@ -23,26 +24,28 @@ std::string GridCell(const TrendTest& test, const TestResult& result, const Test
   constexpr size_t kMostBadges = 3;
   const TestNight& night = result.night;
   const std::vector<std::string> parts = ChangedParts(before, night.build);
-  const std::string title = test.words + (parts.empty() ? "" : "\nChanged: " + Join(parts));
+  const std::string title =
+      test.words + (parts.empty() ? "" : Format("\nChanged: {}", Join(parts)));
   const auto badge = [&](const std::string& style, const std::string& text) {
-    return "<a class=\"badge " + style + "\"" +
-           (test.link.empty() ? "" : " href=\"" + Escape(test.link) + "\"") + " title=\"" +
-           Escape(title) + "\">" + Escape(text) + "</a>";
+    return Format("<a class=\"badge {}\"{} title=\"{}\">{}</a>", style,
+                  test.link.empty() ? "" : Format(" href=\"{}\"", Escape(test.link)), Escape(title),
+                  Escape(text));
   };
   std::vector<std::string> badges;
   for (const bool accepted : {false, true}) {
     for (const auto& [stem, seen] : result.findings) {
       if (seen.ticket.empty() == accepted || badges.size() == kMostBadges) continue;
       badges.push_back(badge(accepted ? "known" : "invalid",
-                             "✕ " + Shorten(seen.name, 24) + " " + Grouped(seen.runs) + "/" +
-                                 Grouped(std::max(seen.runs, night.decided))));
+                             Format("✕ {} {}/{}", Shorten(seen.name, 24), Grouped(seen.runs),
+                                    Grouped(std::max(seen.runs, night.decided)))));
     }
   }
   if (badges.empty()) {
     badges = {night.decided > 0 ? badge("valid", "✓ " + Grouped(night.decided))
                                 : badge("unknown", "?")};
   }
-  return (parts.empty() ? "<td>" : "<td class=\"rebuilt\">") + Join(badges, "<br>") + "</td>";
+  return Format("{}{}</td>", parts.empty() ? "<td>" : "<td class=\"rebuilt\">",
+                Join(badges, "<br>"));
 }
 
 std::vector<GridRow> RowsOfGrid(std::span<const TrendNight> nights, size_t first) {
@@ -77,14 +80,14 @@ std::vector<GridRow> RowsOfGrid(std::span<const TrendNight> nights, size_t first
 std::string ColumnHeading(const TrendNight& night) {
   const std::string day = Escape(night.label.substr(std::min<size_t>(5, night.label.size()), 11));
   std::string html =
-      "<th scope=\"col\">" +
-      (night.link.empty() ? day : "<a href=\"" + Escape(night.link) + "\">" + day + "</a>");
+      Format("<th scope=\"col\">{}",
+             night.link.empty() ? day : Format("<a href=\"{}\">{}</a>", Escape(night.link), day));
   // Without a commit, several stores have no common name.
   if (!night.builds.empty() && (night.builds.size() == 1 || !night.builds[0].commit.empty())) {
     const TestedBuild& build = night.builds[0];
     html += build.commit.empty() ? Span("subject", build.Name())
-                                 : "<code>" + Escape(build.Name()) + "</code>" +
-                                       Span("subject", Shorten(build.subject, 60));
+                                 : Format("<code>{}</code>{}", Escape(build.Name()),
+                                          Span("subject", Shorten(build.subject, 60)));
   } else if (!night.builds.empty()) {
     html += Span("subject", CountOf(night.builds.size(), "build"));
   }
@@ -94,10 +97,10 @@ std::string ColumnHeading(const TrendNight& night) {
 std::string RowHtml(const GridRow& row) {
   std::string words;
   if (row.failures > 0) {
-    words +=
-        Span("quiet", Grouped(row.failures) + " of " + CountOf(row.decided, "run") + " failed.");
+    words += Span("quiet",
+                  Format("{} of {} failed.", Grouped(row.failures), CountOf(row.decided, "run")));
   }
-  return "<tr><th scope=\"row\">" + Escape(row.name) + words + "</th>" + row.cells + "</tr>";
+  return Format("<tr><th scope=\"row\">{}{}</th>{}</tr>", Escape(row.name), words, row.cells);
 }
 
 }  // namespace
@@ -112,10 +115,11 @@ std::string TrendGrid(std::span<const TrendNight> nights) {
     for (const GridRow& row : rows) html += RowHtml(row);
     return html + "</tbody></table></div>";
   };
-  return "<p class=\"quiet\">✓ 3: all three runs passed. ✕ 1/3: one of three showed that finding. "
-         "Grey: it is accepted. ?: no verdict. A vertical line means that the tested files have "
-         "changed. Times are in UTC.</p>" +
-         InParts(RowsOfGrid(nights, first), 50, table);
+  return Format(
+      "<p class=\"quiet\">✓ 3: all three runs passed. ✕ 1/3: one of three showed that finding. "
+      "Grey: it is accepted. ?: no verdict. A vertical line means that the tested files have "
+      "changed. Times are in UTC.</p>{}",
+      InParts(RowsOfGrid(nights, first), 50, table));
 }
 
 }  // namespace cleave

@@ -2,10 +2,11 @@
 #pragma once
 
 #include <set>
-#include <sstream>
 #include <string>
 #include <vector>
 
+#include "harness/base/format.h"
+#include "harness/base/split.h"
 #include "harness/commands/suite/results/digest.h"
 
 namespace cleave {
@@ -18,9 +19,8 @@ struct NightWarning {
 
 /// Warnings that differ only in their figures, nodes and times are of one kind.
 inline std::string KindOfWarning(const std::string& warning) {
-  std::istringstream in(warning);
   std::string kind;
-  for (std::string word; in >> word;) {
+  for (const std::string& word : SplitWords(warning)) {
     if (word.find_first_of("0123456789") == std::string::npos) kind += word + " ";
   }
   return kind;
@@ -43,13 +43,12 @@ inline std::vector<NightWarning> WarningsOfTest(const TestDigest& test) {
   for (NightWarning& warning : warnings) {
     std::set<const NightRun*> runs;
     for (const std::string& line : warning.lines) runs.merge(runs_by_kind[KindOfWarning(line)]);
-    warning.test +=
-        " (" + std::to_string(runs.size()) + " of " + std::to_string(test.runs.size()) + " runs)";
+    warning.test += Format(" ({} of {} runs)", runs.size(), test.runs.size());
   }
   if (warnings.size() <= kMostRuns) return warnings;
   const std::string left_out = std::to_string(warnings.size() - kMostRuns);
   warnings.resize(kMostRuns);
-  warnings.back().lines.push_back("More runs with other warnings: " + left_out + ".");
+  warnings.back().lines.push_back(Format("More runs with other warnings: {}.", left_out));
   return warnings;
 }
 
@@ -66,10 +65,10 @@ inline std::vector<NightWarning> WarningsOfNight(const NightDigest& digest) {
       continue;
     }
     ++shown;
-    warnings.insert(warnings.end(), own.begin(), own.end());
+    warnings.append_range(own);
   }
   if (left_out > 0)
-    warnings.back().lines.push_back("More tests with warnings: " + std::to_string(left_out) + ".");
+    warnings.back().lines.push_back(Format("More tests with warnings: {}.", left_out));
   return warnings;
 }
 

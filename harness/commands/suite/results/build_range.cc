@@ -5,6 +5,7 @@
 #include <deque>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
@@ -17,7 +18,7 @@ constexpr size_t kMostNamedInRange = 5, kDigitsOfShownCommit = 8;
 std::string FewOf(std::vector<std::string> names, const char* separator = ", ") {
   if (const size_t all = names.size(); all > kMostNamedInRange) {
     names.resize(kMostNamedInRange);
-    names.push_back("and " + Grouped(all - kMostNamedInRange) + " more");
+    names.push_back(Format("and {} more", Grouped(all - kMostNamedInRange)));
   }
   return Join(names, separator);
 }
@@ -31,7 +32,7 @@ std::vector<std::string> AncestorsIn(const CommitLog& log, const std::string& co
     const auto logged = log.find(open.front());
     if (logged == log.end() || !seen->insert(open.front()).second) continue;
     found.push_back(open.front());
-    open.insert(open.end(), logged->second.parents.begin(), logged->second.parents.end());
+    open.append_range(logged->second.parents);
   }
   return found;
 }
@@ -48,7 +49,8 @@ void RangeMembers(auto& range, const auto& visit) {
 std::vector<std::string> TitlesOfCommits(const std::vector<CommitInRange>& commits) {
   std::vector<std::string> titles;
   titles.reserve(commits.size());
-  for (const CommitInRange& commit : commits) titles.push_back(commit.hash + " " + commit.words);
+  for (const CommitInRange& commit : commits)
+    titles.push_back(Format("{} {}", commit.hash, commit.words));
   return titles;
 }
 
@@ -65,8 +67,8 @@ std::vector<CommitInRange> CommitsOfTitles(const Json& titles, const Json& links
 }  // namespace
 
 std::string BuildRange::Words() const {
-  if (!of_commits) return to.empty() ? "" : "build " + to;
-  return from + ".." + to + (commits > 0 ? " (" + CountOf(commits, "commit") + ")" : "");
+  if (!of_commits) return to.empty() ? "" : Format("build {}", to);
+  return from + ".." + to + (commits > 0 ? Format(" ({})", CountOf(commits, "commit")) : "");
 }
 
 std::vector<CommitInRange> BuildRange::Named() const {
@@ -75,14 +77,16 @@ std::vector<CommitInRange> BuildRange::Named() const {
 
 std::string BuildRange::ChangeWords() const {
   if (!suspects.empty()) {
-    return (suspects.size() == 1 ? "One commit" : CountOf(suspects.size(), "commit")) +
-           " changed the tested files: " + FewOf(TitlesOfCommits(suspects), "; ") + ".";
+    return Format("{} changed the tested files: {}.",
+                  suspects.size() == 1 ? "One commit" : CountOf(suspects.size(), "commit"),
+                  FewOf(TitlesOfCommits(suspects), "; "));
   }
   if (files.empty()) return "No file that the test is known to use has changed.";
-  std::string changed = "Changed: " + FewOf(files) + ".";
-  if (of_commits && commits == 0) return changed + " The checkout's history lacks these commits.";
+  std::string changed = Format("Changed: {}.", FewOf(files));
+  if (of_commits && commits == 0)
+    return Format("{} The checkout's history lacks these commits.", changed);
   if (others.empty()) return changed;
-  return changed + " The commits are: " + Join(TitlesOfCommits(others), "; ") + ".";
+  return Format("{} The commits are: {}.", changed, Join(TitlesOfCommits(others), "; "));
 }
 
 BuildRange RangeBetween(const TestedBuild& from, const TestedBuild& to, const CommitLog& log) {
@@ -100,7 +104,7 @@ BuildRange RangeBetween(const TestedBuild& from, const TestedBuild& to, const Co
     std::erase_if(files, [&](const std::string& file) { return !from.Has(file) && !to.Has(file); });
     range.others.push_back({hash.substr(0, kDigitsOfShownCommit), commit.subject, commit.link});
     if (files.empty()) continue;
-    range.suspects.emplace_back(range.others.back()).words += " (" + FewOf(files) + ")";
+    range.suspects.emplace_back(range.others.back()).words += Format(" ({})", FewOf(files));
   }
   if (!range.suspects.empty() || range.commits > kMostNamedInRange) range.others.clear();
   return range;

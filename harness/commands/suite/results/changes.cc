@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
@@ -86,18 +87,19 @@ std::string DifferenceOfBuilds(const TestedBuild& before, const TestedBuild& now
   constexpr size_t kMostNamed = 5;
   std::vector<std::string> parts = ChangedParts(before, now);
   const bool renamed = !before.Name().empty() && !now.Name().empty() && before.Name() != now.Name();
-  const std::string names = before.Name() + " → " + now.Name();
+  const std::string names = Format("{} → {}", before.Name(), now.Name());
   if (parts.empty()) {
     const bool committed = renamed && !before.commit.empty() && !now.commit.empty();
     if (!committed) return "";
     // A broken build has no files to compare.
-    return "commit: " + names + (now.parts.empty() ? "" : ", but no known file of the build");
+    return Format("commit: {}{}", names,
+                  now.parts.empty() ? "" : ", but no known file of the build");
   }
   if (const size_t all = parts.size(); all > kMostNamed) {
     parts.resize(kMostNamed);
-    parts.push_back(Grouped(all - kMostNamed) + " more");
+    parts.push_back(Format("{} more", Grouped(all - kMostNamed)));
   }
-  return "build: " + (renamed ? names + " (" + Join(parts) + ")" : Join(parts));
+  return Format("build: {}", renamed ? Format("{} ({})", names, Join(parts)) : Join(parts));
 }
 
 /// A test may fail anew only because its command or its store has changed.
@@ -111,8 +113,8 @@ std::string DifferencesOf(const TestDigest& before, const TestDigest& now,
     std::vector<std::string> gone, added;
     std::ranges::set_difference(old, fresh, std::back_inserter(gone));
     std::ranges::set_difference(fresh, old, std::back_inserter(added));
-    parts.push_back(what + (gone.empty() ? "none" : Join(gone, " ")) + " → " +
-                    (added.empty() ? "none" : Join(added, " ")));
+    parts.push_back(Format("{}{} → {}", what, gone.empty() ? "none" : Join(gone, " "),
+                           added.empty() ? "none" : Join(added, " ")));
   };
   compare("arguments: ", [](const TestDigest& test) { return OptionsOfTest(*test.test); });
   compare("store version: ", [](const TestDigest& test) {
@@ -133,8 +135,8 @@ std::string FailureWords(const TestDigest& test) {
   for (const NightRun* run : test.runs) {
     if (test.Fails(*run)) causes.insert(run->causes.at(0));
   }
-  return Grouped(test.failures()) + " of " + Grouped(test.decided()) + " failed" +
-         (causes.empty() ? "" : ": " + Join({causes.begin(), causes.end()}));
+  return Format("{} of {} failed{}", Grouped(test.failures()), Grouped(test.decided()),
+                causes.empty() ? "" : ": " + Join({causes.begin(), causes.end()}));
 }
 
 static NightResults ResultsOfTests(const NightDigest& digest) {
@@ -185,8 +187,8 @@ void AddFindings(const Night* earlier, NightDigest* digest) {
   }
 }
 
-Sighting ExampleOf(const NightFinding& finding, const NightDigest& digest) {
-  Sighting example;
+Occurrence ExampleOf(const NightFinding& finding, const NightDigest& digest) {
+  Occurrence example;
   for (const TestDigest& test : digest.tests) {
     if (test.test->name != finding.news.test) continue;
     for (const NightRun* run : test.runs) {

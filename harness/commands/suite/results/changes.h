@@ -18,6 +18,6 @@ PastOfTests PastAfter(const Night& night);
 void AddFindings(const Night* earlier, NightDigest* digest);
 
 /// A run of tonight that shows the finding; the anomaly is nullptr if the run has none.
-Sighting ExampleOf(const NightFinding& finding, const NightDigest& digest);
+Occurrence ExampleOf(const NightFinding& finding, const NightDigest& digest);
 
 }  // namespace cleave

@@ -6,6 +6,7 @@
 #include <set>
 #include <tuple>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/commands/suite/results/changes.h"
@@ -74,7 +75,7 @@ std::vector<TestDigest> DigestTests(const Night& night) {
 }
 
 RunGroup GroupOfFinding(const TestDigest& test, const SearchFinding& finding) {
-  RunGroup group = {RunStatus::kFailed, finding.sightings[0].anomaly->kind, "", {}, 0, finding};
+  RunGroup group = {RunStatus::kFailed, finding.occurrences[0].anomaly->kind, "", {}, 0, finding};
   group.tests.push_back({test.test, finding.runs, {}, test.too_rare, false, test.faults_of_ids});
   group.runs = finding.runs.size();
   group.severity = finding.severity;
@@ -103,8 +104,8 @@ std::vector<RunGroup> GroupRuns(const Night& night, const std::vector<TestDigest
       // Crashes differ by their message, and one accepted id has many names.
       const std::vector<SearchFinding> found = FindingsOfSearch({run});
       std::string cause = run->causes.at(0);
-      if (!found.empty()) cause += " " + StemOfFinding(*run, *found[0].sightings[0].anomaly);
-      if (run->ticket.starts_with(std::string("--known ") + kIdMark)) cause.clear();
+      if (!found.empty()) cause += " " + StemOfFinding(*run, *found[0].occurrences[0].anomaly);
+      if (run->ticket.starts_with(Format("--known {}", kIdMark))) cause.clear();
       const bool broken = HasBrokenBuild(night, *run);
       if (broken) cause = "build";
       const auto [place, fresh] = places.try_emplace({status, cause, run->ticket}, groups.size());
@@ -212,25 +213,25 @@ TestedBuild TestDigest::Build() const {
 
 std::string TestDigest::Command(const NightRun& run) const {
   const std::vector<std::string>& words = run.explored.words;
-  return test->command + (words.empty() ? "" : " " + CommandLine(words)) +
-         (run.keeps_going ? " --keep-going" : "") + " --seed " + std::to_string(run.seed);
+  return Format("{}{}{} --seed {}", test->command, words.empty() ? "" : " " + CommandLine(words),
+                run.keeps_going ? " --keep-going" : "", run.seed);
 }
 
-std::vector<Sighting> RunGroup::Shown(const NightRun& run) const {
+std::vector<Occurrence> RunGroup::Shown(const NightRun& run) const {
   if (!finding.runs.empty()) return {finding.In(run)};
-  std::vector<Sighting> shown;
+  std::vector<Occurrence> shown;
   for (const SearchFinding& one : FindingsOfSearch({&run})) shown.push_back(one.all[0]);
   return shown;
 }
 
 std::string RunGroup::Sentence(const NightRun& run) const {
-  const std::vector<Sighting> shown = Shown(run);
+  const std::vector<Occurrence> shown = Shown(run);
   // The run's sentence also says how its repetition went.
   return shown.empty() || run.alone ? run.sentence : SentenceOf(*shown[0].anomaly);
 }
 
 std::string RunGroup::Link(const NightRun& run) const {
-  const std::vector<Sighting> shown = Shown(run);
+  const std::vector<Occurrence> shown = Shown(run);
   return shown.empty() ? EvidencePath(run.first) : shown[0].Link();
 }
 
@@ -246,9 +247,9 @@ std::string RunGroup::Covers(const Night& night, const TestDigest& test) const {
   if (status == RunStatus::kKnown) {
     const std::vector<std::string> stems = AcceptedBy(ticket, night.runs);
     if (stems.size() < 2)
-      return stems.empty() ? "" : "This has accepted one anomaly: " + stems[0] + ".";
-    return "This has accepted " + Grouped(stems.size()) + " different anomalies: " + Join(stems) +
-           ".";
+      return stems.empty() ? "" : Format("This has accepted one anomaly: {}.", stems[0]);
+    return Format("This has accepted {} different anomalies: {}.", Grouped(stems.size()),
+                  Join(stems));
   }
   const std::vector<std::string> ids = KnownIds(test);
   if (ids.empty()) return "";
@@ -270,7 +271,7 @@ bool IsSearch(const Night& night) {
 
 std::string KnownText(const Night& night, const NightTest& test,
                       const std::vector<std::string>& ids) {
-  if (IsSearch(night)) return "--known " + Join(ids, ",");
+  if (IsSearch(night)) return Format("--known {}", Join(ids, ","));
   return R"({"test": )" + DumpJson(test.name) + R"(, "anomaly": )" + DumpJson(ids) +
          R"(, "ticket": "TICKET"})";
 }
@@ -297,10 +298,11 @@ std::string NightDigest::BuildWords() const {
   constexpr size_t kMostNamed = 3;
   std::vector<std::string> titles;
   for (const TestedBuild& build : Builds()) titles.push_back(build.Title());
-  if (titles.size() < 2) return titles.empty() ? "" : "Build " + titles[0] + ".";
+  if (titles.size() < 2) return titles.empty() ? "" : Format("Build {}.", titles[0]);
   const size_t more = titles.size() - std::min(titles.size(), kMostNamed);
   titles.resize(titles.size() - more);
-  return "Builds " + Join(titles) + (more > 0 ? " and " + Grouped(more) + " more." : ".");
+  return Format("Builds {}{}", Join(titles),
+                more > 0 ? Format(" and {} more.", Grouped(more)) : ".");
 }
 
 Verdict NightDigest::verdict() const {
@@ -320,11 +322,11 @@ NightDigest DigestNight(const Night& night, const Night* earlier) {
   }
   digest.gaps = GapsOfNight(digest);
   digest.exit_code = NightExitCode(digest);
-  digest.title = "Suite " + night.suite;
+  digest.title = Format("Suite {}", night.suite);
   if (night.tests.size() == 1 && night.tests[0].explore.budget > 0)
-    digest.title = "Exploration of " + night.tests[0].name;
+    digest.title = Format("Exploration of {}", night.tests[0].name);
   if (night.shards > 1) {
-    digest.title += ", shard " + std::to_string(night.shard) + "/" + std::to_string(night.shards);
+    digest.title += Format(", shard {}/{}", night.shard, night.shards);
   }
   digest.headline = NightHeadline(digest);
   digest.promises = PromisesOfNight(night);
@@ -332,7 +334,7 @@ NightDigest DigestNight(const Night& night, const Night* earlier) {
     return std::ranges::contains(night.promises, test.name, &TestedPromise::test);
   };
   if (!night.promises.empty() && std::ranges::all_of(night.tests, tries_promise)) {
-    digest.title = "Promises of " + night.suite;
+    digest.title = Format("Promises of {}", night.suite);
     // A run may also fail or end early without breaking its promise.
     const auto decides = [](const PromiseResult& one) {
       return one.state != PromiseState::kNotTried || !one.promise->why_untried.empty();
@@ -360,8 +362,8 @@ std::string NotShrunkWords(const RunGroup& group) {
   if (run.first.anomalies.size() > 1) {
     words.insert(words.end(), {"--anomaly", WordForShrink(group.finding.In(run))});
   }
-  return "The search " + why +
-         " shrink this finding. In the search's folder, run: " + CommandLine(words);
+  return Format("The search {} shrink this finding. In the search's folder, run: {}", why,
+                CommandLine(words));
 }
 
 bool HasBrokenBuild(const Night& night, const NightRun& run) {

@@ -44,7 +44,7 @@ struct RunGroup {
   bool broken_build = false;  // see HasBrokenBuild
 
   /// What one of its runs shows of it: one anomaly for each of the findings whose ids it prints.
-  std::vector<Sighting> Shown(const NightRun& run) const;
+  std::vector<Occurrence> Shown(const NightRun& run) const;
   /// What went wrong in one of its runs, and where the run's report tells of that.
   std::string Sentence(const NightRun& run) const;
   std::string Link(const NightRun& run) const;

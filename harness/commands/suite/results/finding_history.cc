@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/commands/suite/results/finding_words.h"
 #include "harness/history/verdict_words.h"
@@ -25,14 +26,14 @@ class TestHistory {
       : result_(result), now_(result.night), log_(log), past_(*past) {}
 
   /// Sets the state. The history gets a line if the finding has become much more frequent.
-  void AddSighting(const SeenFinding& seen, FindingNews* news) const {
+  void AddOccurrence(const SeenFinding& seen, FindingNews* news) const {
     const bool open = past_.findings.contains(news->stem) && past_.findings.at(news->stem).open();
     FindingPast& finding = past_.findings[news->stem];
     // A test that was green by its ticket is new as soon as the ticket no longer covers it.
     const bool turned_red = open && finding.accepted && seen.ticket.empty();
     news->state = open && !turned_red ? FindingState::kStillFailing : FindingState::kNew;
     const bool passed_before = !open || finding.runs_after > 0;
-    if (!open) finding = FirstSighting(seen, finding);
+    if (!open) finding = FirstOccurrence(seen, finding);
     if (passed_before && (open || finding.runs_before > 0) && RepeatsTest(past_.whole.build))
       finding.flaky = true;
     LoosenNeeds(seen.needs, &finding);
@@ -117,34 +118,34 @@ class TestHistory {
     const BuildRange range = RangeBetween(past_.latest.build, now_.build, log_);
     std::string figures;
     if (RateHasJumped(finding, seen.runs, seen.runs + clean)) {
-      figures = Grouped(seen.runs) + " of " + CountOf(seen.runs + clean, "run") + ", against " +
-                Grouped(finding.seen.failures) + " of " +
-                Grouped(OldRunsOf(finding) + finding.runs_after);
+      figures = Format("{} of {}, against {} of {}", Grouped(seen.runs),
+                       CountOf(seen.runs + clean, "run"), Grouped(finding.seen.failures),
+                       Grouped(OldRunsOf(finding) + finding.runs_after));
     } else if (finding.most_in_run > 0 && seen.fewest_in_run >= kManyTimes * finding.most_in_run) {
-      figures = "at least " + Grouped(seen.fewest_in_run) +
-                " anomalies in a run, against at most " + Grouped(finding.most_in_run);
+      figures = Format("at least {} anomalies in a run, against at most {}",
+                       Grouped(seen.fewest_in_run), Grouped(finding.most_in_run));
     }
     if (figures.empty() || !range.Changed()) return;
-    const std::string words = "It has become much more frequent: " + figures +
-                              " before. So its ticket may hide another bug.";
+    const std::string words =
+        Format("It has become much more frequent: {} before. So its ticket may hide another bug.",
+               figures);
     news->more_frequent = true;
-    news->history = "\n" + words + " " + range.ChangeWords();
+    news->history = Format("\n{} {}", words, range.ChangeWords());
     news->lines = {LineWithSuspects(words, range)};
   }
 
   /// `old` is empty, unless such a finding was closed before.
-  FindingPast FirstSighting(const SeenFinding& seen, const FindingPast& old) const {
+  FindingPast FirstOccurrence(const SeenFinding& seen, const FindingPast& old) const {
     FindingPast finding = {.name = seen.name, .needs = seen.needs, .dismissals = old.dismissals};
     finding.seen = {now_.start, now_.build};
     if (const TestNight& before = past_.failed_since; !before.start.empty()) {
-      finding.earlier =
-          "The test had already failed on " + before.start +
-          (before.build.Name().empty() ? "" : ", with build " + before.build.Title()) +
-          ", perhaps in another way.";
+      finding.earlier = Format(
+          "The test had already failed on {}{}, perhaps in another way.", before.start,
+          before.build.Name().empty() ? "" : Format(", with build {}", before.build.Title()));
       return finding;
     }
     CountEarlierRuns(old.open() ? past_.all_runs.runs : old.runs_after, &finding);
-    if (!old.open()) finding.earlier = "It had also shown on " + old.seen.start + ".";
+    if (!old.open()) finding.earlier = Format("It had also shown on {}.", old.seen.start);
     return finding;
   }
 
@@ -260,7 +261,7 @@ void ApplyDismissals(const NightResults& night, FindingPast* finding, FindingNew
     if (!finding->dismissals.insert(entry.reason).second) continue;
     finding->dismissed = true;
     news->state = FindingState::kDismissed;
-    news->lines = {{"The suite dismisses it: " + entry.reason}};
+    news->lines = {{Format("The suite dismisses it: {}", entry.reason)}};
     news->history = "\n" + news->lines[0].words;
   }
 }
@@ -304,7 +305,7 @@ std::vector<FindingNews> AddNight(const NightResults& night, PastOfTests* past) 
     for (const auto& [stem, seen] : result.findings) {
       all.push_back({test, stem, seen.name, FindingState::kNew, "", "", store, seen.runs,
                      std::max(seen.runs, result.night.decided), seen.ticket});
-      history.AddSighting(seen, &all.back());
+      history.AddOccurrence(seen, &all.back());
     }
     history.EndNight();
   }
@@ -327,9 +328,9 @@ std::string NightFinding::Title(bool compared) const {
   if (tests.size() > kMostTests) named.push_back(CountOf(tests.size() - kMostTests, "more test"));
   std::vector<std::string> states;
   if (compared) states.emplace_back(StateName(news.state));
-  if (!news.ticket.empty()) states.push_back("accepted by " + news.ticket);
+  if (!news.ticket.empty()) states.push_back(Format("accepted by {}", news.ticket));
   if (news.more_frequent) states.emplace_back("much more frequent");
-  return news.name + (states.empty() ? "" : ": " + Join(states)) + " (" + Join(named) + ")";
+  return Format("{}{} ({})", news.name, states.empty() ? "" : ": " + Join(states), Join(named));
 }
 
 std::vector<NightFinding> JoinNews(std::vector<FindingNews> news) {
@@ -353,13 +354,14 @@ std::vector<NightFinding> JoinNews(std::vector<FindingNews> news) {
     if (place == findings.size()) findings.push_back({one});
     NightFinding& finding = findings[place];
     if (finding.tests.size() == 1) {
-      const std::string speaker = "In " + finding.news.test + ": ";
+      const std::string speaker = Format("In {}: ", finding.news.test);
       finding.news.history.insert(0, speaker);
       if (!finding.news.lines.empty()) finding.news.lines[0].words.insert(0, speaker);
     }
     finding.needs[one.test] = one.needs;
     finding.tests.push_back(
-        one.test + (one.runs == 0 ? "" : " " + Grouped(one.runs) + " of " + Grouped(one.decided)));
+        one.test +
+        (one.runs == 0 ? "" : Format(" {} of {}", Grouped(one.runs), Grouped(one.decided))));
   }
   std::ranges::stable_sort(findings, {}, [](const NightFinding& one) {
     return std::tuple(one.news.runs == 0, !one.news.ticket.empty(), one.news.state);

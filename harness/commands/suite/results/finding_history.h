@@ -59,7 +59,7 @@ struct FindingNews {
   std::string test, stem, name;
   FindingState state = FindingState::kNew;
   std::string history = {};      // a line on its beginning, and one on its absence
-  std::string since = {};        // the night of its first sighting
+  std::string since = {};        // the night of its first occurrence
   size_t store = 0;              // tests of one target and one build have the same number
   size_t runs = 0, decided = 0;  // tonight
   std::string ticket = {};

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/anomalies.h"
@@ -72,14 +73,13 @@ struct FindingName {
       narrow = !speaker.features.empty() || !speaker.log_line.empty();
     } else if (IsCrash(speaker.name)) {
       const std::string frames = Join(NamesOrNone(context.frames), " ");
-      stem = AsId(Join({kCrashAnomaly, LogTemplate(speaker.log_line), context.ending,
-                        frames.empty() ? "" : "at " + frames},
-                       " "));
+      stem = AsId(Format("{} {} {} {}", kCrashAnomaly, LogTemplate(speaker.log_line),
+                         context.ending, frames.empty() ? "" : Format("at {}", frames)));
       narrow = context.ending.empty();
     } else {
       const bool cycle = IsCycleOfRun(speaker);
       stem = AsId(cycle ? std::string(AnomalyNamed(speaker.name).shape)
-                        : speaker.kind + " " + LogTemplate(speaker.log_line));
+                        : Format("{} {}", speaker.kind, LogTemplate(speaker.log_line)));
       faults = common.value_or(NamesOrNone(context.near));
       if (seen.needs != speaker.needs) faults = FaultsThatPrecede(seen, faults);
       requests = ShrunkRequests(run, speaker);
@@ -125,7 +125,7 @@ std::string WayAround(const NightRun& run, const SeenAnomaly& speaker) {
   const bool calm = NamesOrNone(context.faults).empty();
   const std::string workload = WorkloadOfRun(run);
   const std::string what = !calm ? "FAULT" : workload.empty() ? "WORKLOAD" : workload;
-  return "In a search, --avoid " + what + " hides nothing.";
+  return Format("In a search, --avoid {} hides nothing.", what);
 }
 
 }  // namespace
@@ -144,11 +144,12 @@ std::string CoverWords(const NightRun& run, const SeenAnomaly& seen, const Fault
   const SeenAnomaly& speaker = name.speaker;
   if (!speaker.bug.id.empty())
     return "It covers the failures that match the signature of this bug.";
-  std::string text = "every \"" + (IsCycleOfRun(speaker) ? name.stem : speaker.kind) + "\"";
-  if (!speaker.features.empty()) text = "every such anomaly that uses " + Join(speaker.features);
+  std::string text = Format("every \"{}\"", IsCycleOfRun(speaker) ? name.stem : speaker.kind);
+  if (!speaker.features.empty())
+    text = Format("every such anomaly that uses {}", Join(speaker.features));
   if (IsCrash(speaker.name)) {
     const IdWords frames = NamesOrNone(ContextOf(speaker.needs).frames);
-    text = frames.empty() ? "every crash" : "every crash in " + frames.front();
+    text = frames.empty() ? "every crash" : Format("every crash in {}", frames.front());
     if (!name.narrow) text += " that leaves neither a message nor a backtrace";
   } else if (speaker.needs.is_null() && HasFamily(speaker)) {
     text = "a whole family of anomalies";
@@ -156,10 +157,11 @@ std::string CoverWords(const NightRun& run, const SeenAnomaly& seen, const Fault
   if (speaker.name == "rule-broken") text = "every breach of this rule";
   if (speaker.name == kAssertionFailed) text = "every failure of this assertion";
   if (!speaker.log_line.empty()) text += " with this message";
-  if (!name.requests.empty()) text += " in a scope that got " + Join(name.requests, " and ");
-  if (!name.faults.empty()) text += " that follows " + Join(name.faults, " and ");
-  if (name.narrow) return "It covers " + text + ".";
-  return "No narrower id exists: it covers " + text + ". " + WayAround(run, speaker);
+  if (!name.requests.empty())
+    text += Format(" in a scope that got {}", Join(name.requests, " and "));
+  if (!name.faults.empty()) text += Format(" that follows {}", Join(name.faults, " and "));
+  if (name.narrow) return Format("It covers {}.", text);
+  return Format("No narrower id exists: it covers {}. {}", text, WayAround(run, speaker));
 }
 
 bool NarrowIdAccepts(const std::string& id, const NightRun& run, const SeenAnomaly& seen) {
@@ -179,7 +181,7 @@ std::vector<std::string> AcceptingIds(const NightRun& run, const SeenAnomaly& se
   const SeenAnomaly& speaker = SpeakerOf(run.first.anomalies, seen);
   const std::string broad =
       speaker.bug.id.empty() ? BroadId(run.first.anomalies, seen) : speaker.bug.id;
-  std::vector<std::string> ids = {broad, broad + "-in-" + AsId(WorkloadOfRun(run)),
+  std::vector<std::string> ids = {broad, Format("{}-in-{}", broad, AsId(WorkloadOfRun(run))),
                                   FindingId(run, seen)};
   if (!seen.bug.id.empty()) return ids;
   for (const std::string& name : seen.features) ids.push_back(IdWithFeatures(seen, {name}));

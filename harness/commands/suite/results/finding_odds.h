@@ -18,7 +18,7 @@ size_t OldRunsOf(const FindingPast& finding);
 /// The chance that it has only stayed away by luck.
 double LuckOfAbsence(const FindingPast& finding);
 
-/// Whether the build before its first sighting had enough runs to show it.
+/// Whether the build before its first occurrence had enough runs to show it.
 bool BeganInItsRange(const FindingPast& finding);
 
 /// Whether tonight's rate is at least twice the old one, and luck hardly explains that.

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict.h"
@@ -35,8 +36,8 @@ bool IsBlamed(const NightRun& run, const SeenAnomaly& seen, bool accepted) {
 }
 
 /// What the runs are blamed for. In each run, an anomaly comes before those that follow from it.
-std::vector<Sighting> BlamedIn(const std::vector<const NightRun*>& runs, bool accepted) {
-  std::vector<Sighting> blamed;
+std::vector<Occurrence> BlamedIn(const std::vector<const NightRun*>& runs, bool accepted) {
+  std::vector<Occurrence> blamed;
   for (const NightRun* run : runs) {
     for (const bool speaks : {true, false}) {
       for (const SeenAnomaly& seen : run->first.anomalies) {
@@ -50,7 +51,7 @@ std::vector<Sighting> BlamedIn(const std::vector<const NightRun*>& runs, bool ac
 }
 
 /// The faults before it, each also without its shape.
-std::set<std::string> FaultsBeforeSighting(const Sighting& one) {
+std::set<std::string> FaultsBeforeOccurrence(const Occurrence& one) {
   std::set<std::string> names;
   for (const Json& fault :
        ListAt(SpeakerOf(one.run->first.anomalies, *one.anomaly).needs, "faults")) {
@@ -61,7 +62,7 @@ std::set<std::string> FaultsBeforeSighting(const Sighting& one) {
   return names;
 }
 
-void AddUnlessCovered(const std::string& id, const Sighting& one, std::vector<std::string>* ids) {
+void AddUnlessCovered(const std::string& id, const Occurrence& one, std::vector<std::string>* ids) {
   const auto covers = [&](const std::string& old) {
     return old == id || NarrowIdAccepts(old, *one.run, *one.anomaly);
   };
@@ -70,7 +71,7 @@ void AddUnlessCovered(const std::string& id, const Sighting& one, std::vector<st
 
 /// If one feature of SQL is enough for such an anomaly, the others were there by chance. Returns
 /// the id with that feature, or "".
-std::string IdWithOneFeature(const Sighting& one, const std::set<std::string>& alone) {
+std::string IdWithOneFeature(const Occurrence& one, const std::set<std::string>& alone) {
   if (alone.empty()) return "";
   for (const std::string& id : AcceptingIds(*one.run, *one.anomaly)) {
     if (alone.contains(id)) return id;
@@ -82,8 +83,8 @@ std::string IdWithOneFeature(const Sighting& one, const std::set<std::string>& a
 FaultsOfId FaultsOfFinding(const SearchFinding& finding, FaultsOfId fixed) {
   constexpr size_t kMostFaultsInId = 3;
   if (fixed) {
-    for (const Sighting& one : finding.all) {
-      const std::set<std::string> before = FaultsBeforeSighting(one);
+    for (const Occurrence& one : finding.all) {
+      const std::set<std::string> before = FaultsBeforeOccurrence(one);
       std::erase_if(*fixed, [&before](const std::string& name) { return !before.contains(name); });
     }
     return fixed;
@@ -99,7 +100,7 @@ FaultsOfId FaultsOfFinding(const SearchFinding& finding, FaultsOfId fixed) {
 void AddIdsOfFinding(const std::set<std::string>& alone, const FaultsOfId& fixed,
                      SearchFinding* finding) {
   const FaultsOfId faults = FaultsOfFinding(*finding, fixed);
-  for (const Sighting& one : finding->all) {
+  for (const Occurrence& one : finding->all) {
     const std::string own = FindingId(*one.run, *one.anomaly, faults);
     const std::string simplest = IdWithOneFeature(one, alone);
     AddUnlessCovered(simplest.empty() ? own : simplest, one, &finding->ids);
@@ -111,9 +112,9 @@ void AddIdsOfFinding(const std::set<std::string>& alone, const FaultsOfId& fixed
 
 /// Which field speaks for a diverged object may vary from run to run. So the kinds whose fields
 /// have differed in the same objects all get one key.
-std::map<std::string, std::string> KeysOfFields(const std::vector<Sighting>& blamed) {
+std::map<std::string, std::string> KeysOfFields(const std::vector<Occurrence>& blamed) {
   std::map<std::string, std::string> keys;
-  for (const Sighting& one : blamed) {
+  for (const Occurrence& one : blamed) {
     const std::string widest = TextAt(one.anomaly->needs, "follows"), &kind = one.anomaly->kind;
     if (widest.empty()) continue;
     // A checker's anomaly is no field. It may follow from a loss in one run, and not in the next.
@@ -146,15 +147,15 @@ bool RepeatsFailure(const SeenAnomaly& wanted, const SeenAnomaly& seen) {
          ShowsDivergence(seen, wanted);
 }
 
-std::string Sighting::Link() const {
+std::string Occurrence::Link() const {
   const bool has_place = run->first.has_report && anomaly->number > 0;
   return EvidencePath(run->first) + (has_place ? "#" + AnchorOfAnomaly(anomaly->number - 1) : "");
 }
 
 std::vector<std::string> SearchFinding::FaultsInCommon() const {
-  std::set<std::string> common = FaultsBeforeSighting(all.at(0));
-  for (const Sighting& one : all) {
-    const std::set<std::string> own = FaultsBeforeSighting(one);
+  std::set<std::string> common = FaultsBeforeOccurrence(all.at(0));
+  for (const Occurrence& one : all) {
+    const std::set<std::string> own = FaultsBeforeOccurrence(one);
     std::erase_if(common, [&own](const std::string& name) { return !own.contains(name); });
   }
   for (const std::string& name : std::set(common)) {
@@ -166,28 +167,28 @@ std::vector<std::string> SearchFinding::FaultsInCommon() const {
 
 size_t SearchFinding::RunsWithoutFaults() const {
   std::set<const NightRun*> calm;
-  for (const Sighting& one : all) {
-    if (FaultsBeforeSighting(one).empty()) calm.insert(one.run);
+  for (const Occurrence& one : all) {
+    if (FaultsBeforeOccurrence(one).empty()) calm.insert(one.run);
   }
   return calm.size();
 }
 
 std::string CalmFailureWords(const SearchFinding& finding) {
   std::string kind;
-  for (const Sighting& one : finding.all) {
+  for (const Occurrence& one : finding.all) {
     if (!NoFaultPreceded(one.anomaly->needs)) continue;
     if (kind.empty() || one.anomaly->kind == "stale read") kind = one.anomaly->kind;
   }
   if (kind.empty()) return "";
-  const std::string words = "The store fails without any fault (" + kind + "). ";
+  const std::string words = Format("The store fails without any fault ({}). ", kind);
   if (kind == "stale read") return words + kBeyondStaleReads;
   std::vector<std::string> ids = finding.ids;
   for (std::string& id : ids) id.insert(0, kIdMark);
-  return words + "Look beyond that with --known " + Join(ids, ",") + ".";
+  return Format("{}Look beyond that with --known {}.", words, Join(ids, ","));
 }
 
-const Sighting& SearchFinding::In(const NightRun& run) const {
-  const auto own = std::ranges::find(all, &run, &Sighting::run);
+const Occurrence& SearchFinding::In(const NightRun& run) const {
+  const auto own = std::ranges::find(all, &run, &Occurrence::run);
   return own != all.end() ? *own : all.at(0);
 }
 
@@ -195,7 +196,7 @@ bool SearchFinding::ShrunkIn(const NightRun& run) const {
   const Json& shrunk = run.explored.shrunk;
   if (shrunk.is_null()) return false;
   // Older searches did not say which anomaly it was.
-  return !shrunk.contains("anomaly") || std::ranges::any_of(all, [&](const Sighting& one) {
+  return !shrunk.contains("anomaly") || std::ranges::any_of(all, [&](const Occurrence& one) {
     const bool same =
         !shrunk.contains("number") || CountAt(shrunk, "number") == one.anomaly->number;
     return one.run == &run && one.anomaly->kind == TextAt(shrunk, "anomaly") && same;
@@ -204,7 +205,7 @@ bool SearchFinding::ShrunkIn(const NightRun& run) const {
 
 std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& runs, bool accepted,
                                             const FaultsOfId& fixed) {
-  const std::vector<Sighting> blamed = BlamedIn(runs, accepted);
+  const std::vector<Occurrence> blamed = BlamedIn(runs, accepted);
   std::set<std::string> alone;
   for (const auto& [run, seen] : blamed) {
     if (seen->bug.id.empty() && seen->features.size() == 1)
@@ -213,7 +214,7 @@ std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& 
   const std::map<std::string, std::string> fields = KeysOfFields(blamed);
   std::map<std::string, size_t> places;
   std::vector<SearchFinding> findings;
-  for (const Sighting& one : blamed) {
+  for (const Occurrence& one : blamed) {
     const SeenAnomaly& speaker = SpeakerOf(one.run->first.anomalies, *one.anomaly);
     std::string key = IdWithOneFeature(one, alone);
     if (speaker.bug.id.empty() && fields.contains(speaker.kind)) key = fields.at(speaker.kind);
@@ -223,10 +224,10 @@ std::vector<SearchFinding> FindingsOfSearch(const std::vector<const NightRun*>& 
     if (fresh || finding.runs.back() != one.run) finding.runs.push_back(one.run);
     finding.all.push_back(one);
     finding.severity = std::min(finding.severity, SeverityOf(one.anomaly->name));
-    const auto same = [&one](const Sighting& old) {
+    const auto same = [&one](const Occurrence& old) {
       return old.anomaly->kind == one.anomaly->kind;
     };
-    if (std::ranges::none_of(finding.sightings, same)) finding.sightings.push_back(one);
+    if (std::ranges::none_of(finding.occurrences, same)) finding.occurrences.push_back(one);
   }
   for (SearchFinding& finding : findings) AddIdsOfFinding(alone, fixed, &finding);
   std::ranges::stable_sort(findings, {}, &SearchFinding::severity);
@@ -243,7 +244,7 @@ std::vector<std::string> AcceptedBy(const std::string& ticket, const std::vector
   return {stems.begin(), stems.end()};
 }
 
-std::string WordForShrink(const Sighting& one) {
+std::string WordForShrink(const Occurrence& one) {
   const SeenAnomaly& seen = *one.anomaly;
   const bool alone =
       std::ranges::count(one.run->first.anomalies, seen.kind, &SeenAnomaly::kind) < 2;
@@ -256,7 +257,8 @@ std::string EvidencePath(const RunAttempt& attempt) {
 
 std::string SentenceOf(const SeenAnomaly& anomaly) {
   if (const std::string last = TextAt(anomaly.needs, "last-line"); !last.empty()) {
-    return anomaly.sentence + " The last line of its log, which may not be the cause, is: " + last;
+    return Format("{} The last line of its log, which may not be the cause, is: {}",
+                  anomaly.sentence, last);
   }
   const char* source = anomaly.name == "corrupt" ? " The check says: " : " Its log says: ";
   return WithShortKeys(anomaly.sentence) +

@@ -16,7 +16,7 @@ namespace cleave {
 /// crash is not repeated by one with another message.
 bool RepeatsFailure(const SeenAnomaly& wanted, const SeenAnomaly& seen);
 
-struct Sighting {
+struct Occurrence {
   const NightRun* run = nullptr;
   const SeenAnomaly* anomaly = nullptr;
 
@@ -27,8 +27,8 @@ struct Sighting {
 /// Points into the runs.
 struct SearchFinding {
   std::vector<const NightRun*> runs = {};
-  std::vector<Sighting> all = {};
-  std::vector<Sighting> sightings = {};  // the first one of each kind
+  std::vector<Occurrence> all = {};
+  std::vector<Occurrence> occurrences = {};  // the first one of each kind
   /// They accept all anomalies of this finding, and none of another. The first stands for it.
   std::vector<std::string> ids = {};
   std::string covers = {};               // see CoverWords; of the first id
@@ -39,7 +39,7 @@ struct SearchFinding {
   /// In how many of its runs no fault came before it.
   size_t RunsWithoutFaults() const;
   /// How it shows in one of its runs.
-  const Sighting& In(const NightRun& run) const;
+  const Occurrence& In(const NightRun& run) const;
   /// Whether somebody has tried to shrink this finding in that run.
   bool ShrunkIn(const NightRun& run) const;
 };
@@ -59,7 +59,7 @@ std::vector<std::string> AcceptedBy(const std::string& ticket, const std::vector
 
 /// The word by which `cleave shrink --anomaly` finds this anomaly in its run: its kind, or its
 /// number if the run has several of that kind.
-std::string WordForShrink(const Sighting& one);
+std::string WordForShrink(const Occurrence& one);
 
 /// The file to open for a run, relative to the night: its report, or else what it printed.
 std::string EvidencePath(const RunAttempt& attempt);

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <stdexcept>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/commands/suite/results/older_nights.h"
 
@@ -179,7 +180,8 @@ RunAttempt AttemptFromJson(const Json& json) {
   const std::filesystem::path path = attempt.directory;
   if (path.empty() || path.is_absolute() || attempt.directory.contains(':') ||
       std::find(path.begin(), path.end(), "..") != path.end()) {
-    throw std::runtime_error("'" + attempt.directory + "' is not inside the suite run's directory");
+    throw std::runtime_error(
+        Format("'{}' is not inside the suite run's directory", attempt.directory));
   }
   return attempt;
 }
@@ -305,7 +307,7 @@ NightRun NightRunFromJson(Json stored) {
   RunMembers(run, OutOf(json));
   const auto status = json.at("status").get<std::string>();
   const auto* named = std::find(kStatusNames.begin(), kStatusNames.end(), status);
-  if (named == kStatusNames.end()) throw std::runtime_error("unknown status '" + status + "'");
+  if (named == kStatusNames.end()) throw std::runtime_error(Format("unknown status '{}'", status));
   run.status = static_cast<RunStatus>(named - kStatusNames.begin());
   if (run.status != RunStatus::kPassed && run.causes.empty()) {
     throw std::runtime_error("the run has not passed, but has no cause");

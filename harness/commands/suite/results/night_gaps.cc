@@ -5,6 +5,7 @@
 #include <cmath>
 #include <cstdio>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/commands/suite/results/digest.h"
@@ -83,12 +84,12 @@ class GapCollector {
     std::vector<std::string> never = sum.untried;
     std::erase_if(never, [&](const std::string& fault) { return left_out.contains(fault); });
     if (lost_power_ && !strict_) never.emplace_back("power-loss:all-strict");
-    if (!never.empty()) gaps_.lines.push_back("Not tried in any run: " + Join(never) + ".");
+    if (!never.empty()) gaps_.lines.push_back(Format("Not tried in any run: {}.", Join(never)));
 
     if (!left_out.empty()) {
-      gaps_.headline = " " + CountOf(left_out.size(), "fault") + " could not be injected.";
+      gaps_.headline = Format(" {} could not be injected.", CountOf(left_out.size(), "fault"));
     }
-    if (sum.cut_short) gaps_.headline += " " + CountOf(cut_runs_, "run") + " stopped early.";
+    if (sum.cut_short) gaps_.headline += Format(" {} stopped early.", CountOf(cut_runs_, "run"));
     return gaps_;
   }
 
@@ -111,8 +112,8 @@ class GapCollector {
   std::string InTests(const GapNames& tests) const {
     constexpr size_t kMostNamed = 3;
     if (!several_tests_) return "";
-    return " in " + (tests.size() > kMostNamed ? CountOf(tests.size(), "test")
-                                               : Join({tests.begin(), tests.end()}));
+    return Format(" in {}", tests.size() > kMostNamed ? CountOf(tests.size(), "test")
+                                                      : Join({tests.begin(), tests.end()}));
   }
 
   /// Any of them may be another bug, so none is left out.
@@ -129,9 +130,10 @@ class GapCollector {
     for (const NightRun* run : unrepeated_) most = std::max(most, run->first.load);
     char load[32];
     std::snprintf(load, sizeof load, "%.1f", most);
-    return "Not repeated alone: " + CountOf(unrepeated_.size(), "run") +
-           " in which the store stood still. The load was up to " + load +
-           " per core, which may be the cause.";
+    return Format(
+        "Not repeated alone: {} in which the store stood still. The load was up to {} per core, "
+        "which may be the cause.",
+        CountOf(unrepeated_.size(), "run"), load);
   }
 
   std::string CutShortWords() const {
@@ -139,12 +141,11 @@ class GapCollector {
       return std::to_string(std::lround(sum / static_cast<double>(cut_runs_)));
     };
     const Omissions& sum = gaps_.sum;
-    return "Cut short: " + CountOf(cut_runs_, "run") + InTests(cut_tests_) +
-           " stopped at an accepted anomaly" +
-           (sum.planned > 0
-                ? ", after about " + mean(sum.seconds) + " of " + mean(sum.planned) + " s"
-                : "") +
-           ", so it may hide other failures.";
+    return Format(
+        "Cut short: {}{} stopped at an accepted anomaly{}, so it may hide other failures.",
+        CountOf(cut_runs_, "run"), InTests(cut_tests_),
+        sum.planned > 0 ? Format(", after about {} of {} s", mean(sum.seconds), mean(sum.planned))
+                        : "");
   }
 
   void AddLine(const std::string& title, const std::map<std::string, GapNames>& tests_by_gap) {
@@ -154,8 +155,8 @@ class GapCollector {
       if (parts.size() < kMostGaps) parts.push_back(gap + InTests(tests));
     }
     if (tests_by_gap.size() > kMostGaps)
-      parts.push_back(Grouped(tests_by_gap.size() - kMostGaps) + " more in the reports");
-    if (!parts.empty()) gaps_.lines.push_back(title + Join(parts, "; ") + ".");
+      parts.push_back(Format("{} more in the reports", Grouped(tests_by_gap.size() - kMostGaps)));
+    if (!parts.empty()) gaps_.lines.push_back(Format("{}{}.", title, Join(parts, "; ")));
   }
 
   NightGaps gaps_;
@@ -192,7 +193,7 @@ std::set<std::string> BrokenBuildLines(const Night& night) {
     if (const auto past = night.past.find(run.test); past != night.past.end()) {
       const BuildRange range = RangeBetween(past->second.latest.build, build, night.commits);
       if (range.Changed())
-        line += " It last worked with " + range.from + ". " + range.ChangeWords();
+        line += Format(" It last worked with {}. {}", range.from, range.ChangeWords());
     }
     by_build.emplace(build.Name(), line);
   }
@@ -216,7 +217,7 @@ NightGaps GapsOfNight(const NightDigest& digest) {
   for (const std::string& line : BrokenBuildLines(night))
     gaps.lines.insert(gaps.lines.begin(), line);
   if (night.skipped > 0 && !night.past.empty())
-    gaps.lines.push_back("Not run: " + CountOf(night.skipped, "test") + ", because of --only.");
+    gaps.lines.push_back(Format("Not run: {}, because of --only.", CountOf(night.skipped, "test")));
   std::vector<std::string> entries = gaps.unused_entries = UnusedEntries(digest);
   if (entries.empty()) return gaps;
   constexpr std::string_view kOption = "--known ";
@@ -225,9 +226,9 @@ NightGaps GapsOfNight(const NightDigest& digest) {
   }
   if (entries.size() > kMostEntries) {
     entries.resize(kMostEntries);
-    entries.push_back(Grouped(gaps.unused_entries.size() - kMostEntries) + " more");
+    entries.push_back(Format("{} more", Grouped(gaps.unused_entries.size() - kMostEntries)));
   }
-  gaps.lines.push_back("Accepted, but no run needed it: " + Join(entries, "; ") + ".");
+  gaps.lines.push_back(Format("Accepted, but no run needed it: {}.", Join(entries, "; ")));
   return gaps;
 }
 

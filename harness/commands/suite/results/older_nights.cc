@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/commands/suite/results/night.h"
 #include "harness/record/crash_words.h"
@@ -85,8 +86,8 @@ void UpgradeAttempt(Json* attempt) {
 Json UpgradeNight(Json night) {
   if (night.at("version") == kNightVersion) return night;
   if (night.at("version") != 1) {
-    throw std::runtime_error("its version " + DumpJson(night.at("version")) +
-                             " needs a newer Cleave");
+    throw std::runtime_error(
+        Format("its version {} needs a newer Cleave", DumpJson(night.at("version"))));
   }
   for (Json& test : night.at("tests")) {
     if (test.contains("past")) UpgradePast(&test.at("past"));

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/base/words.h"
+#include "harness/base/format.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/run_effort.h"
@@ -24,11 +24,10 @@ std::string EffortForPromise(const std::vector<const NightRun*>& runs) {
     if (const auto& left_out = run->first.judgement.left_out)
       faults.insert(left_out->struck.begin(), left_out->struck.end());
   }
-  return CountOf(ok, "successful operation") +
-         (gateways > 0 ? " on " + CountOf(gateways, "gateway") : "") + " showed no breach, " +
-         (faults.empty() ? "without faults"
-                         : "under " + JoinWithAnd({faults.begin(), faults.end()})) +
-         ".";
+  return Format("{}{} showed no breach, {}.", CountOf(ok, "successful operation"),
+                gateways > 0 ? Format(" on {}", CountOf(gateways, "gateway")) : "",
+                faults.empty() ? "without faults"
+                               : Format("under {}", JoinWithAnd({faults.begin(), faults.end()})));
 }
 
 /// The test of a promise is called ROW/PROMISE, or only PROMISE.
@@ -93,9 +92,9 @@ PromiseResult ResultOfPromise(const Night& night, const TestedPromise& promise) 
     if (ShowsOwnPromise(*run)) continue;
     const RunAttempt& attempt = run->first;
     return {&promise, kNotTried,
-            "Its run did not pass (" +
-                (attempt.other_verdict ? VerdictName(*attempt.other_verdict) : run->causes.at(0)) +
-                "): " + (attempt.other_verdict ? attempt.other_reason : run->sentence),
+            Format("Its run did not pass ({}): {}",
+                   attempt.other_verdict ? VerdictName(*attempt.other_verdict) : run->causes.at(0),
+                   attempt.other_verdict ? attempt.other_reason : run->sentence),
             run};
   }
   if (runs.empty()) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/commands/suite/results/night.h"
@@ -162,7 +163,7 @@ std::string WhatServiceLacks(const RunReach& needs, const RunReach& run) {
     const std::set<std::string> own = found != run.served.end() ? found->second : decltype(own)();
     for (const std::string& node : needs.nodes) {
       if (nodes.contains(node) && !own.contains(node) && own.size() < nodes.size())
-        return "a successful " + function + " on " + node;
+        return Format("a successful {} on {}", function, node);
     }
   }
   return "";
@@ -171,16 +172,16 @@ std::string WhatServiceLacks(const RunReach& needs, const RunReach& run) {
 std::string WhatFilesLack(const RunReach& needs, const RunReach& run) {
   if (needs.files == run.files) return "";
   if (const std::string part = EditedPartOfClient(needs, run); !part.empty())
-    return "the same content of " + part;
+    return Format("the same content of {}", part);
   for (const TestOption& option : TestOptionTable()) {
     const std::string edited = EditedFileOf(option.name, needs, run);
     if (edited.empty()) continue;
-    if (HarderBy(option) != Harder::kNever) return "the same content of " + edited;
+    if (HarderBy(option) != Harder::kNever) return Format("the same content of {}", edited);
     // The target file also starts the store, so its edit may be the fix. Without an edit the gaps
     // prove nothing: they vary by chance, and a failed run may end before it notes one.
     for (const std::string& subject : run.unchecked) {
       if (!needs.unchecked.contains(subject))
-        return "the check of " + subject + ", since " + edited + " has changed";
+        return Format("the check of {}, since {} has changed", subject, edited);
     }
   }
   return "";
@@ -193,7 +194,7 @@ std::string RunCondition::Words() const {
 }
 
 std::string RunCondition::Key() const {
-  return std::string(kKindsOfConditions[kind].first) + "=" + name;
+  return Format("{}={}", kKindsOfConditions[kind].first, name);
 }
 
 RunCondition RunCondition::OfKey(const std::string& key) {
@@ -202,7 +203,7 @@ RunCondition RunCondition::OfKey(const std::string& key) {
     if (key.compare(0, equals, kKindsOfConditions[kind].first) == 0)
       return {static_cast<Kind>(kind), key.substr(equals + 1)};
   }
-  throw std::runtime_error("unknown condition '" + key + "'");
+  throw std::runtime_error(Format("unknown condition '{}'", key));
 }
 
 bool RunReach::Has(RunCondition::Kind kind) const {
@@ -325,8 +326,8 @@ static std::string WhatOptionsLack(const RunReach& needs, const RunReach& run) {
   for (const TestOption* option : OptionsOfEither(needs, run)) {
     const std::string needed = ValueInReach(needs, *option), value = ValueInReach(run, *option);
     if (IsAsHard(*option, value, needed) || HasTimeEnough(*option, needs, run)) continue;
-    if (!needs.options.contains(option->name)) return "the default of --" + option->name;
-    return "--" + option->name + (option->IsSwitch() ? "" : " " + needed);
+    if (!needs.options.contains(option->name)) return Format("the default of --{}", option->name);
+    return Format("--{}{}", option->name, option->IsSwitch() ? "" : " " + needed);
   }
   return "";
 }
@@ -339,7 +340,7 @@ std::string WhatRunLacks(const RunReach& needs, const RunReach& run) {
   if (std::string lack = WhatFilesLack(needs, run); !lack.empty()) return lack;
   if (std::string lack = WhatServiceLacks(needs, run); !lack.empty()) return lack;
   if (run.operations >= needs.operations) return "";
-  return "at least " + CountOf(needs.operations, "successful operation");
+  return Format("at least {}", CountOf(needs.operations, "successful operation"));
 }
 
 Json ToJson(const RunReach& reach) {

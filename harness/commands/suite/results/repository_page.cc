@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <cctype>
 
+#include "harness/base/format.h"
+
 namespace cleave {
 namespace {
 
@@ -38,8 +40,8 @@ std::string PageOfCommits(std::string_view remote) {
   // These name a folder on a plain server.
   if (path.starts_with('/') || path.starts_with('~') || !IsAlphanumericOr("._-/~%", path))
     return "";
-  return std::string(web ? scheme : "https") + "://" + std::string(host) + "/" + std::string(path) +
-         (host == "bitbucket.org" ? "/commits/" : "/commit/");
+  return Format("{}://{}/{}{}", web ? scheme : "https", host, path,
+                host == "bitbucket.org" ? "/commits/" : "/commit/");
 }
 
 }  // namespace cleave

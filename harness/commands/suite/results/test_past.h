@@ -40,7 +40,7 @@ struct FindingPast {
   RunReach needs = {};
   bool accepted = false;              // when it was last seen
 
-  /// The night of its first sighting, with all runs since then on builds that have shown it.
+  /// The night of its first occurrence, with all runs since then on builds that have shown it.
   TestNight seen = {};
   TestedBuild last_build = {};  // that has shown it
   bool flaky = false;           // one build has shown it in one night, and not in another

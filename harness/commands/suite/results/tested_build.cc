@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/system_files.h"
 #include "harness/record/directory_record.h"
@@ -79,12 +80,12 @@ void TestedBuild::Add(const TestedBuild& other) {
 }
 
 std::string TestedBuild::Name() const {
-  if (commit.empty()) return fingerprint.empty() ? "" : "fingerprint " + Property();
+  if (commit.empty()) return fingerprint.empty() ? "" : Format("fingerprint {}", Property());
   return commit.substr(0, kDigitsOfName) + (edited ? " with edits" : "");
 }
 
 std::string TestedBuild::Title() const {
-  return Name() + (subject.empty() ? "" : " (" + subject + ")");
+  return Name() + (subject.empty() ? "" : Format(" ({})", subject));
 }
 
 std::string TestedBuild::Property() const {

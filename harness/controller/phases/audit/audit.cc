@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/base/format.h"
+#include "harness/base/status.h"
 #include "harness/controller/phases/audit/audit_record.h"
 #include "harness/controller/phases/audit/audit_steps.h"
 
@@ -24,21 +26,21 @@ std::map<std::string, std::string> DamagedNodes(const TestSetup& setup) {
   return damaged;
 }
 
-/// Why the store is not at rest, so that any audit could blame a correct one; "" if it is. A server
-/// that runs on with a damaged file leaves its fault unhealed, but that node is the one to look at.
-std::string WhyNoAudit(const TestSetup& setup, const LastPhase& phase, const Recovery& recovery) {
-  if (phase.recovery.limit == 0) return "--recovery-time is 0";
+/// An audit of a store that is not at rest could blame a correct one. A server that runs on
+/// with a damaged file leaves its fault unhealed, but that node is the one to look at.
+Status CheckStoreAtRest(const TestSetup& setup, const LastPhase& phase, const Recovery& recovery) {
+  if (phase.recovery.limit == 0) return std::unexpected("--recovery-time is 0");
   const auto damaged = DamagedNodes(setup);
   for (const std::string& excuse : recovery.excuses) {
     const auto names_it = [&excuse](const auto& node) {
       return excuse.starts_with(node.second + " ");
     };
-    if (std::ranges::none_of(damaged, names_it)) return excuse;
+    if (std::ranges::none_of(damaged, names_it)) return std::unexpected(excuse);
   }
   for (const auto& node : setup.cluster.nodes()) {
-    if (!node->Running()) return node->name() + " does not run";
+    if (!node->Running()) return std::unexpected(Format("{} does not run", node->name()));
   }
-  return "";
+  return {};
 }
 
 }  // namespace
@@ -70,14 +72,14 @@ asio::awaitable<void> Audit::BeforeLastWrites(const LastPhase& phase, TestOutcom
   // ready must not hide what the others have done.
   const bool shrinking = !setup_.options.requests.empty();
   if (HasFailedOtherwise(*outcome, shrinking) || *phase.recovery.give_up) co_return;
-  std::string why_not = WhyNoAudit(setup_, phase, outcome->recovery);
+  std::string why_not = CheckStoreAtRest(setup_, phase, outcome->recovery).error_or("");
   const auto stop = [&] { return HasFailedOtherwise(*outcome) || *phase.recovery.give_up; };
   const LeaderTour tour = {setup_, phase, plan_.handover, stop};
   const auto damaged = DamagedNodes(setup_);
   // A correct store may keep a damaged copy that it never serves, so only --audit compares files.
   // But clients must get the right answers from every node that can lead.
   if (why_not.empty() && !damaged.empty() && !setup_.options.audit) {
-    why_not = damaged.begin()->second + " may have damaged data";
+    why_not = Format("{} may have damaged data", damaged.begin()->second);
     touring_ = plan_.reads_replicas && !phase.recovery.unhealed.empty() &&
                2 * damaged.size() < setup_.cluster.nodes().size();
   }
@@ -115,7 +117,7 @@ asio::awaitable<void> Audit::AfterLastWrites(const LastPhase& phase, TestOutcome
   }
   steps_ = nullptr;  // It holds the dumps.
   for (const Unchecked& step : UnfinishedOfAudit(outcome->audit)) {
-    phase.recovery.warn("the audit could not check " + step.Words());
+    phase.recovery.warn(Format("the audit could not check {}", step.Words()));
   }
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/history/verdict_words.h"
 #include "harness/record/logins/secrets.h"
@@ -94,8 +95,8 @@ void AuditRecord::Found(const std::string& anomaly, const std::string& what, con
       if (objects.insert(difference->object).second && first.size() < kMostPathsKept)
         first.push_back(difference->path.substr(0, 200));
     }
-    std::string text = what + " in " + DumpJson(group.front()->object.substr(0, 100));
-    if (objects.size() > 1) text += " and " + CountOf(objects.size() - 1, "more object");
+    std::string text = Format("{} in {}", what, DumpJson(group.front()->object.substr(0, 100)));
+    if (objects.size() > 1) text += Format(" and {}", CountOf(objects.size() - 1, "more object"));
     text += ".\n";
     for (size_t i = 0; i < std::min(group.size(), kMostPlacesShown); ++i) {
       text += DescribeDifference(*group[i]) + "\n";

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/base/write_file.h"
 #include "harness/controller/phases/audit/audit_haste.h"
@@ -80,7 +81,8 @@ class StepsOnStore : public AuditSteps {
   }
 
   std::string WaitsFor() const override {
-    return waits_for_ + (asked_.empty() ? "" : ", from " + Join({asked_.begin(), asked_.end()}));
+    return waits_for_ +
+           (asked_.empty() ? "" : Format(", from {}", Join({asked_.begin(), asked_.end()})));
   }
 
   Json Record() const override {
@@ -149,12 +151,13 @@ class StepsOnStore : public AuditSteps {
     }
     for (const auto& [reason, names] : nodes) {
       const auto note = reason.second ? &AuditRecord::Unfinished : &AuditRecord::NotOffered;
-      (record_.*note)(what + " of " + Join(names), reason.first);
+      (record_.*note)(Format("{} of {}", what, Join(names)), reason.first);
     }
   }
 
   void ReportDamage(const std::string& what, const std::string& node, const AuditAnswer& answer) {
-    record_.Found("corrupt", what + ".\n" + answer.words, {node}, WhatHappened(answer.words));
+    record_.Found("corrupt", Format("{}.\n{}", what, answer.words), {node},
+                  WhatHappened(answer.words));
   }
 
   /// A node without a dump is not asked again.
@@ -174,7 +177,8 @@ class StepsOnStore : public AuditSteps {
       }
       without_dump_.insert(node.name());
       if (answer.kind == AuditAnswer::kDamaged) {
-        ReportDamage("The dump of " + node.name() + " reports damaged data", node.name(), answer);
+        ReportDamage(Format("The dump of {} reports damaged data", node.name()), node.name(),
+                     answer);
         co_return;
       }
       // A node that has given a dump offers one.
@@ -202,8 +206,8 @@ class StepsOnStore : public AuditSteps {
       if (!first && changed) settled_ = std::max(settled_, pace.elapsed());
       if (now.differences.empty() && (!changed || !twice || dumps_.empty())) {
         if (now.objects > 0 && !twice) {
-          record_.Passed("the replicas on " + Join(NodesIn(dumps_)) + " agree on " +
-                         CountOf(now.objects, "object"));
+          record_.Passed(Format("the replicas on {} agree on {}", Join(NodesIn(dumps_)),
+                                CountOf(now.objects, "object")));
         }
         co_return true;
       }
@@ -213,7 +217,8 @@ class StepsOnStore : public AuditSteps {
         still_since = pace.waited();
         if (!first && pace.elapsed() > limit_) {
           const std::string what = changes.empty() ? "a replica" : changes.front().path;
-          record_.Unfinished("the data", what + " still changed after " + Duration(pace.elapsed()));
+          record_.Unfinished("the data",
+                             Format("{} still changed after {}", what, Duration(pace.elapsed())));
           co_return false;
         }
       }
@@ -242,10 +247,10 @@ class StepsOnStore : public AuditSteps {
     if (grouped || ahead.size() != 1 || replicas.lagging.size() < 2) co_return false;
     const std::optional<std::string> leader = co_await setup_.target.Leader();
     if (!leader || !replicas.lagging.contains(*leader)) co_return false;
-    Report("diverged", ahead[0] + " has applied what the others never committed",
-           "It is ahead of the leader " + *leader +
-               ". No fault was active, and the difference stood still for " + Duration(waited) +
-               ". The dumps are in nodes/*/audit.",
+    Report("diverged", Format("{} has applied what the others never committed", ahead[0]),
+           Format("It is ahead of the leader {}. No fault was active, and the difference stood "
+                  "still for {}. The dumps are in nodes/*/audit.",
+                  *leader, Duration(waited)),
            ahead, replicas.differences);
     co_return true;
   }
@@ -258,19 +263,21 @@ class StepsOnStore : public AuditSteps {
       if (!stuck) odd.insert(difference.others.begin(), difference.others.end());
     }
     const std::vector<std::string> nodes(odd.begin(), odd.end());
-    std::string why = "No fault was active, and the difference stood still for " +
-                      Duration(waited) + ". The dumps are in nodes/*/audit.";
+    std::string why = Format(
+        "No fault was active, and the difference stood still for {}. The dumps are in "
+        "nodes/*/audit.",
+        Duration(waited));
     const std::string& object = replicas.differences.front().object;
     for (const auto& [node, dump] : dumps_) {
-      if (dump.transient.contains(object)) why += " On " + node + ", this object is transient.";
+      if (dump.transient.contains(object)) why += Format(" On {}, this object is transient.", node);
     }
     // The sentence names one object, in which some of these nodes may be right.
     const bool always_them = std::ranges::all_of(replicas.differences, [&](const auto& one) {
       return std::ranges::is_permutation(one.others, nodes);
     });
-    const std::string what = stuck ? "The data of " + Join(nodes) + " stays behind the others'"
+    const std::string what = stuck ? Format("The data of {} stays behind the others'", Join(nodes))
                              : always_them
-                                 ? "The data of " + Join(nodes) + " differs from the others'"
+                                 ? Format("The data of {} differs from the others'", Join(nodes))
                                  : "The replicas differ";
     Report(stuck ? "stuck-replica" : "diverged", what, why, nodes, replicas.differences);
   }
@@ -308,12 +315,13 @@ class StepsOnStore : public AuditSteps {
       if (answer.kind == AuditAnswer::kDone) {
         sound.push_back(node);
       } else if (answer.kind == AuditAnswer::kDamaged) {
-        ReportDamage("The store's own integrity check fails on " + node, node, answer);
+        ReportDamage(Format("The store's own integrity check fails on {}", node), node, answer);
       } else {
         answers[node] = answer;
       }
     }
-    if (!sound.empty()) record_.Passed("the store's integrity check passes on " + Join(sound));
+    if (!sound.empty())
+      record_.Passed(Format("the store's integrity check passes on {}", Join(sound)));
     NoteUnchecked("the integrity", answers);
   }
 
@@ -325,17 +333,17 @@ class StepsOnStore : public AuditSteps {
                                         [&name](const auto& one) { return one->name() == name; });
     const DumpedObjects original = dumps_.at(name).AllObjects();
     for (const auto& [kind, command] : plan_.backups) {
-      const std::string backup = "backup \"" + kind + "\"";
+      const std::string backup = Format("backup \"{}\"", kind);
       Dumps restored;
       const AuditAnswer answer = co_await Ask(command, node, &restored[name]);
       if (answer.kind == AuditAnswer::kDamaged) {
         record_.Found("backup-differs",
-                      "The " + backup + " of " + name + " cannot be restored.\n" + answer.words,
+                      Format("The {} of {} cannot be restored.\n{}", backup, name, answer.words),
                       {name});
         continue;
       }
       if (answer.kind != AuditAnswer::kDone) {
-        NoteUnchecked("the " + backup, {{name, answer}});
+        NoteUnchecked(Format("the {}", backup), {{name, answer}});
         continue;
       }
       left_out_.TakeTransient(restored);  // Time has passed since the node's dump.
@@ -343,11 +351,11 @@ class StepsOnStore : public AuditSteps {
       const Differences found =
           CompareCopies({{name, &original}, {"its backup", &objects}}, left_out_.ignored());
       if (found.empty()) {
-        record_.Passed("the " + backup + " of " + name + " restores its data");
+        record_.Passed(Format("the {} of {} restores its data", backup, name));
         continue;
       }
-      Report("backup-differs", "The restored " + backup + " differs from " + name,
-             "Both dumps are in nodes/" + name + "/audit.", {name}, found);
+      Report("backup-differs", Format("The restored {} differs from {}", backup, name),
+             Format("Both dumps are in nodes/{}/audit.", name), {name}, found);
       Keep(restored, "backup-" + kind);
     }
   }
@@ -370,11 +378,11 @@ class StepsOnStore : public AuditSteps {
                          "a write of unknown outcome may explain the change");
     }
     if (found.empty()) {
-      record_.Passed(passed + " after " + RestartWords(how));
+      record_.Passed(Format("{} after {}", passed, RestartWords(how)));
       return;
     }
     const char* const what = plan_.dump ? " changed it" : " changed its answer";
-    Report("changed-by-restart", "The store was at rest, but " + RestartWords(how) + what,
+    Report("changed-by-restart", Format("The store was at rest, but {}{}", RestartWords(how), what),
            kOfLastWrites, NodesIn(after), found);
     Keep(after, "after-restart");
   }
@@ -414,7 +422,7 @@ class StepsOnStore : public AuditSteps {
         co_return;
       }
       if (changed && pace.elapsed() > limit_) {
-        record_.Unfinished("the restart", found.front().path + " still changed");
+        record_.Unfinished("the restart", Format("{} still changed", found.front().path));
         co_return;
       }
       co_await pace.Pause();
@@ -446,8 +454,8 @@ class StepsOnStore : public AuditSteps {
       // RequireService cannot ask a store whose reads change it.
       if (answered == 0 && setup_.target.MustRecover(*phase_.nodes.front())) {
         record_.Found("did-not-recover",
-                      "No final read was answered within " + Duration(limit_) + " after " +
-                          RestartWords(how) + " at rest.",
+                      Format("No final read was answered within {} after {} at rest.",
+                             Duration(limit_), RestartWords(how)),
                       {});
       } else if (!all) {
         record_.Unfinished(CountOf(wanted.size() - answered, "final read"),
@@ -455,7 +463,7 @@ class StepsOnStore : public AuditSteps {
       }
       if (answered > 0) {
         ReportRestart(how, std::move(found), after,
-                      CountOf(answered, "final read") + " gave the same answer");
+                      Format("{} gave the same answer", CountOf(answered, "final read")));
       }
       co_return;
     }

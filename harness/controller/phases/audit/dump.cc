@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/base/words.h"
 #include "harness/controller/phases/audit/exact_json.h"
@@ -80,14 +81,15 @@ void FindDifferences(const std::string& path, const std::string& field, const Js
     for (const auto& item : a->items()) fields[item.key()].first = &item.value();
     for (const auto& item : b->items()) fields[item.key()].second = &item.value();
     for (const auto& [name, values] : fields) {
-      FindDifferences(path + "." + name, name, values.first, values.second, ignored, found);
+      FindDifferences(Format("{}.{}", path, name), name, values.first, values.second, ignored,
+                      found);
     }
     return;
   }
   if (both && a->is_array() && b->is_array() && a->size() == b->size()) {
     const size_t before = found->size();
     for (size_t i = 0; i < a->size(); ++i) {
-      FindDifferences(path + "." + std::to_string(i), field, &(*a)[i], &(*b)[i], ignored, found);
+      FindDifferences(Format("{}.{}", path, i), field, &(*a)[i], &(*b)[i], ignored, found);
     }
     // A list of scalars is easier to understand as a whole.
     if (found->size() == before || a->front().is_structured()) return;
@@ -159,8 +161,8 @@ Dump ParseDump(std::string text, KnownDumpLines* known) {
     } catch (const std::runtime_error& error) {
       // Writing it as JSON replaces the bytes that are no UTF-8.
       const std::string shown = ParseJson(DumpJson(BeginningOfValue(line)));
-      throw std::runtime_error("line " + std::to_string(number) + " is wrong, because " +
-                               error.what() + ": " + shown);
+      throw std::runtime_error(
+          Format("line {} is wrong, because {}: {}", number, error.what(), shown));
     }
   }
   dump.text = std::move(text);
@@ -231,14 +233,15 @@ std::string DescribeValue(const std::optional<Json>& value, const std::optional<
     std::vector<std::string> answers;
     for (const Json& answer : value->at(kDisagreeingNodes))
       answers.push_back(DescribeValue(std::make_optional<Json>(answer), other));
-    return Join(answers, " or ") + ", depending on the node";
+    return Format("{}, depending on the node", Join(answers, " or "));
   }
   const std::string text = DumpJson(*value);
   if (text.size() <= kLongestValueShown || !value->is_array() || !other)
     return BeginningOfValue(text);
   const std::vector<std::string> only = ScalarsOnlyIn(value, other);
-  return std::to_string(value->size()) + " elements" +
-         (only.empty() ? "" : ", which alone include " + BeginningOfValue(Join(only)));
+  return Format(
+      "{} elements{}", value->size(),
+      only.empty() ? "" : Format(", which alone include {}", BeginningOfValue(Join(only))));
 }
 
 std::string DescribeDifference(const CopyDifference& difference) {
@@ -246,9 +249,9 @@ std::string DescribeDifference(const CopyDifference& difference) {
                        const std::optional<Json>& other) {
     return Join(copies) + (copies.size() > 1 ? " have " : " has ") + DescribeValue(value, other);
   };
-  return BeginningOfValue(difference.path) + ": " +
-         side(difference.usual, difference.usual_value, difference.other_value) + "; " +
-         side(difference.others, difference.other_value, difference.usual_value);
+  return Format("{}: {}; {}", BeginningOfValue(difference.path),
+                side(difference.usual, difference.usual_value, difference.other_value),
+                side(difference.others, difference.other_value, difference.usual_value));
 }
 
 }  // namespace cleave

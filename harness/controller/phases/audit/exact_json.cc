@@ -4,6 +4,7 @@
 #include <cmath>
 #include <unordered_set>
 
+#include "harness/base/format.h"
 #include "harness/history/numbers/decimal.h"
 #include "harness/history/numbers/json_numbers.h"
 
@@ -55,7 +56,7 @@ class ExactBuilder : public Json::json_sax_t {
     for (size_t i = 0; i < open.names.size(); ++i) {
       const std::string& name = open.names[i];
       if (!seen.insert(name).second) {
-        throw std::runtime_error("it has the field " + DumpJson(name) + " twice");
+        throw std::runtime_error(Format("it has the field {} twice", DumpJson(name)));
       }
       fields.emplace_back(name, std::move(open.values[i]));
     }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/controller/phases/final/settling.h"
 #include "harness/history/faults/requested_fault.h"
@@ -30,7 +31,7 @@ constexpr size_t kProbesOfGroups = 32;
 std::string GroupsInWords(const std::vector<std::string>& groups) {
   constexpr size_t kMostNamed = 3;
   if (groups.size() <= kMostNamed) return JoinWithAnd(groups);
-  return groups.front() + " and " + CountOf(groups.size() - 1, "more group");
+  return Format("{} and {}", groups.front(), CountOf(groups.size() - 1, "more group"));
 }
 
 class TourOfLeaders {
@@ -70,7 +71,7 @@ class TourOfLeaders {
       // If no leader has been read, each has lost the lead by itself.
       auto next = CountLed(old, leaders, true) > 0 ? Replace(old, leaders) : AwaitLeaders();
       leaders = co_await std::move(next);
-      GiveUpWithout(leaders, "no other node took the lead within " + Duration(patience_));
+      GiveUpWithout(leaders, Format("no other node took the lead within {}", Duration(patience_)));
     }
     const auto stuck = std::ranges::find_if(visits_, [](auto& one) { return one.second.given_up; });
     if (stuck != visits_.end() && struck_ && !tour_.stop()) co_await FindHaltedNodes(stuck->first);
@@ -102,18 +103,19 @@ class TourOfLeaders {
       if (!unread.empty()) by_unread[{unread, visit.why_not}].push_back(group);
     }
     for (const auto& [read, groups] : by_read) {
-      record->Passed(Join(read) + " led " + (grouped_ ? GroupsInWords(groups) + " " : "") +
-                     "in turn" + (by_guess_ ? ", as their packets suggest" : "") +
-                     ", and each answered " + CountOf(fewest, "final read"));
+      record->Passed(Format("{} led {}in turn{}, and each answered {}", Join(read),
+                            grouped_ ? GroupsInWords(groups) + " " : "",
+                            by_guess_ ? ", as their packets suggest" : "",
+                            CountOf(fewest, "final read")));
     }
     if (!halted_.empty()) {
-      record->Unfinished("whether " + Join(halted_) + " ever serves again",
+      record->Unfinished(Format("whether {} ever serves again", Join(halted_)),
                          "a majority serves only if it does not need that node, which may have "
                          "halted, or have no vote");
     }
     for (const auto& [unread, groups] : by_unread) {
-      const std::string of_groups = grouped_ ? GroupsInWords(groups) + " on " : "";
-      record->NotOffered("the data of " + of_groups + Join(unread.first), unread.second);
+      const std::string of_groups = grouped_ ? Format("{} on ", GroupsInWords(groups)) : "";
+      record->NotOffered(Format("the data of {}{}", of_groups, Join(unread.first)), unread.second);
     }
   }
 
@@ -436,7 +438,7 @@ asio::awaitable<void> ReadEveryReplica(const LeaderTour& tour, AuditRecord* reco
     std::vector<Node*> members = tour.phase.nodes;
     std::erase_if(members, [&names](Node* node) { return !names.contains(node->name()); });
     if (members.size() < names.size()) {
-      record->NotOffered("the replicas of " + GroupsInWords(groups),
+      record->NotOffered(Format("the replicas of {}", GroupsInWords(groups)),
                          "some of them take no requests");
     } else if (members.size() > 1 && !tour.stop()) {
       co_await VisitGroups(tour, groups, members, record);

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "harness/base/words.h"
+#include "harness/base/format.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -20,7 +20,7 @@ size_t HoldersOf(const Dumps& dumps, const std::string& object) {
 }  // namespace
 
 void LeftOut::AddPatterns(const std::vector<std::string>& patterns) {
-  ignored_.patterns.insert(ignored_.patterns.end(), patterns.begin(), patterns.end());
+  ignored_.patterns.append_range(patterns);
 }
 
 void LeftOut::TakeTransient(const Dumps& dumps) {
@@ -65,7 +65,7 @@ void LeftOut::Note(const Dumps& dumps, AuditRecord* record) const {
   }
   if (!restless_.empty()) {
     const std::string more =
-        restless_.size() > 1 ? " and " + Grouped(restless_.size() - 1) + " more" : "";
+        restless_.size() > 1 ? Format(" and {} more", Grouped(restless_.size() - 1)) : "";
     record->NotOffered(Shorten(*restless_.begin(), 100) + more, "the store keeps changing this");
   }
   const Ignored by_target = {.patterns = ignored_.patterns};

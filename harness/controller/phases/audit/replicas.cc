@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/history/verdict_words.h"
 
 namespace cleave {
@@ -15,8 +16,8 @@ std::vector<std::string> NodesIn(const Dumps& dumps) {
 
 std::string WordsOfSameData(const Dumps& after, size_t objects) {
   if (after.size() > 1)
-    return "each of " + CountOf(after.size(), "node") + " still has its own data";
-  return after.begin()->first + " has the same " + CountOf(objects, "object");
+    return Format("each of {} still has its own data", CountOf(after.size(), "node"));
+  return Format("{} has the same {}", after.begin()->first, CountOf(objects, "object"));
 }
 
 std::vector<CopyDifference> ChangesOfNodes(const Dumps& before, const Dumps& after,
@@ -31,8 +32,8 @@ std::vector<CopyDifference> ChangesOfNodes(const Dumps& before, const Dumps& aft
         if (holder.shards.contains(name) && (now == &none || other == node))
           now = &holder.shards.at(name).objects;
       }
-      const std::vector<DumpCopy> copies = {{node + " before", &shard.objects},
-                                            {node + " afterwards", now}};
+      const std::vector<DumpCopy> copies = {{Format("{} before", node), &shard.objects},
+                                            {Format("{} afterwards", node), now}};
       std::ranges::move(CompareCopies(copies, ignored), std::back_inserter(all));
     }
   }
@@ -66,7 +67,7 @@ ReplicaView LookAtReplicas(const Dumps& dumps, const Ignored& ignored, bool chan
         *copies.front().objects, [&](const auto& object) { return !ignored.Has(object.first); });
     const std::vector<CopyDifference> found = CompareCopies(copies, ignored);
     if (found.empty()) continue;
-    view.differences.insert(view.differences.end(), found.begin(), found.end());
+    view.differences.append_range(found);
     for (const DumpCopy& copy : copies) {
       const std::optional<double> at = dumps.at(copy.name).shards.at(name).position;
       view.placed = view.placed && at.has_value();

@@ -3,6 +3,7 @@
 
 #include <bit>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/controller/phases/audit/audit_pace.h"
 #include "harness/controller/phases/final/final_answers.h"
@@ -23,9 +24,10 @@ void NoteMissingNodes(const Recovery& back, AuditPlan::Restart how, AuditRecord*
     record->Unfinished("a restart", "not every node served again, which may need an operator");
     return;
   }
-  const std::string when = Duration(back.waited) + " after " + RestartWords(how) + " at rest.\n";
+  const std::string when =
+      Format("{} after {} at rest.\n", Duration(back.waited), RestartWords(how));
   for (const auto& [node, seen] : back.missing) {
-    std::string text = node + " did not serve again within ";
+    std::string text = Format("{} did not serve again within ", node);
     text += when + seen;
     record->Found("did-not-recover", text, {node});
   }
@@ -61,8 +63,8 @@ asio::awaitable<bool> RestartAtRest(AuditRestart restart, const std::function<bo
       if (due(node) && how == AuditPlan::kKill) co_await node.Kill();
       if (due(node) && how != AuditPlan::kKill) co_await setup.target.Stop(node, kTimeOfCleanStop);
     };
-    setup.directory.log().Write("audit: " + RestartWords(how) + " of " +
-                                (restart.rolling ? nodes[turn]->name() : "all nodes"));
+    setup.directory.log().Write(Format("audit: {} of {}", RestartWords(how),
+                                       restart.rolling ? nodes[turn]->name() : "all nodes"));
     co_await ForEachNode(setup.cluster, end);
     std::vector<std::string> killed;
     for (const auto& node : nodes) {
@@ -75,8 +77,9 @@ asio::awaitable<bool> RestartAtRest(AuditRestart restart, const std::function<bo
     co_await ForEachNode(setup.cluster, start);
     const Recovery back = co_await AwaitRecovery(recovery);
     if (must_end_cleanly && !killed.empty()) {
-      record->Unfinished("a restart", "the server of " + Join(killed) +
-                                          " did not stop in time, and had to be killed");
+      record->Unfinished(
+          "a restart",
+          Format("the server of {} did not stop in time, and had to be killed", Join(killed)));
       co_return false;
     }
     if (back.waited >= 0 && back.missing.empty()) continue;
@@ -112,16 +115,16 @@ asio::awaitable<bool> RequireService(AuditRestart restart, const std::function<b
     co_await pace.Pause();
   }
   std::vector<std::string> nodes;
-  std::string text = "No node served again within " + Duration(limit) + " after " +
-                     RestartWords(restart.how) + " at rest.";
+  std::string text = Format("No node served again within {} after {} at rest.", Duration(limit),
+                            RestartWords(restart.how));
   for (const NodeRequest& one : probes) {
     if (!restart.setup.target.MustRecover(*one.node)) {
       record->Unfinished("a restart", "no node served again, which may need an operator");
       co_return false;
     }
     nodes.push_back(one.node->name());
-    text += "\n" + nodes.back() + " answered no read (" +
-            ErrorInOneLine(EventOf(one.op, &one.done).error) + "). " + EndOfNewestLog(*one.node);
+    text += Format("\n{} answered no read ({}). {}", nodes.back(),
+                   ErrorInOneLine(EventOf(one.op, &one.done).error), EndOfNewestLog(*one.node));
   }
   record->Found("did-not-recover", text, nodes);
   co_return false;

@@ -1,6 +1,7 @@
 // See stack_audit.h.
 #include "harness/controller/phases/audit/stack_audit.h"
 
+#include "harness/base/format.h"
 #include "harness/base/json_at.h"
 #include "harness/run/nodes/target_part.h"
 
@@ -36,7 +37,7 @@ asio::awaitable<void> StackAudit::AtRest(const LastPhase& phase, Rest rest, Test
     Json record = co_await AuditStore(i, phase, *outcome);
     for (size_t step = 0; step < ListAt(record, "unchecked").size(); ++step) {
       Unchecked named = UncheckedFromJson(record["unchecked"][step]);
-      named.subject += " in " + roles_[i].name;
+      named.subject += Format(" in {}", roles_[i].name);
       record["unchecked"][step] = ToJson(named);
     }
     for (const auto& [key, value] : record.items()) {

@@ -1,6 +1,7 @@
 // Runs the stages of convergence_reads.h, and marks them in the history for the checkers.
 #include "harness/controller/phases/final/convergence_reads.h"
 
+#include "harness/base/format.h"
 #include "harness/history/convergence.h"
 #include "harness/run/target.h"
 
@@ -38,10 +39,10 @@ void NoteUnreadReplicas(const LastPhase& phase, Recovery* recovery) {
   for (size_t i = 0; i < phase.nodes.size(); ++i) {
     const auto [answered, missing] = phase.workload.convergence->ShareOf(i);
     if (answered && missing == 0) continue;
-    Unchecked gap = {CheckEnding::kUnfinished, "the data of " + phase.nodes[i]->name(),
+    Unchecked gap = {CheckEnding::kUnfinished, Format("the data of {}", phase.nodes[i]->name()),
                      "it answered no final read"};
     if (answered) {
-      gap.cause = "it answered too few final reads of " + std::to_string(missing) + " of the keys";
+      gap.cause = Format("it answered too few final reads of {} of the keys", missing);
     } else if (missing == 0) {
       gap.ending = CheckEnding::kDoesNotApply;
     } else {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "harness/base/words.h"
+#include "harness/base/format.h"
 #include "harness/history/verdict_words.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/nodes/nodes.h"
@@ -53,8 +53,8 @@ std::string FinalAnswers::NeverWorked(bool at_first) const {
     if (!kind.final) continue;
     if (kind.answered || kind.failed_calmly < kEnoughFailures) return "";
     from_the_start &= kind.failed_calmly_at_first >= kEnoughFailures;
-    why = "nothing could be read back: " + call.first +
-          " has never worked, not even without a fault (" + kind.error + ")";
+    why = Format("nothing could be read back: {} has never worked, not even without a fault ({})",
+                 call.first, kind.error);
   }
   // A call that only the final phase makes may have come after the whole store had failed.
   return (from_the_start ? others_worked : others_work && !at_first) ? why : "";
@@ -111,13 +111,13 @@ void FinalAnswers::AskAgain(const std::set<const Node*>& nodes) {
 
 /// A node that has refused reads from the start may not be meant to serve them.
 void FinalAnswers::JudgeHoles(const Node& node, size_t holes, Recovery* recovery) const {
-  const std::string what = "refused " + CountOf(holes, "final read") +
-                           " that the other nodes answered (" + final_.at(&node).error + ")";
+  const std::string what = Format("refused {} that the other nodes answered ({})",
+                                  CountOf(holes, "final read"), final_.at(&node).error);
   if (survey_.HasAnsweredReads(node) && !survey_.HasRefusedReads(node)) {
-    recovery->missing[node.name()] = node.name() + " " + what + ". " + EndOfNewestLog(node);
+    recovery->missing[node.name()] = Format("{} {}. {}", node.name(), what, EndOfNewestLog(node));
   } else {
     recovery->LeaveOut(
-        {CheckEnding::kUnfinished, "the data of " + node.name(),
+        {CheckEnding::kUnfinished, Format("the data of {}", node.name()),
          "it " + what + R"(; if it is not meant to serve, leave it out of "serves")"});
   }
 }
@@ -159,14 +159,14 @@ void FinalAnswers::Judge(const RecoveryPhase& phase, const std::string& leader,
     }
     std::string& seen = recovery->missing[name];
     if (seen.empty()) seen = node->Running() ? EndOfNewestLog(*node) : DescribeNode(*node);
-    seen.insert(0, name + " answered none of " + std::to_string(reads->second.failed) +
-                       " final reads (" + reads->second.error + "). ");
+    seen.insert(0, Format("{} answered none of {} final reads ({}). ", name, reads->second.failed,
+                          reads->second.error));
   }
   recovery->keys = keys.used;
   recovery->keys_read = keys.read;
   if (keys.unreadable > 0) {
-    recovery->unreadable = "no node returned " + std::to_string(keys.unreadable) + " of " +
-                           std::to_string(keys.used) + " keys (" + error_ + ")";
+    recovery->unreadable =
+        Format("no node returned {} of {} keys ({})", keys.unreadable, keys.used, error_);
   }
   std::vector<std::string>& excuses = recovery->excuses;
   if (!must_recover && (none || keys.unreadable > 0))

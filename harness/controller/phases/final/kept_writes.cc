@@ -3,6 +3,7 @@
 
 #include <bit>
 
+#include "harness/base/format.h"
 #include "harness/controller/phases/final/settling.h"
 #include "harness/history/convergence.h"
 #include "harness/record/logins/secrets.h"
@@ -17,7 +18,7 @@ constexpr char kMayRedeliver[] = "at-least-once";  // a promise: see checkers/pr
 
 std::string WordsOfRead(const Op& read) {
   const Json& what = read.key.is_null() ? read.value : read.key;
-  return "the " + read.f + (what.is_null() ? "" : " " + DumpJson(what));
+  return Format("the {}{}", read.f, what.is_null() ? "" : " " + DumpJson(what));
 }
 
 void BlameReadBack(const LastPhase& phase, const std::vector<OpenRead>& open, Recovery* recovery) {
@@ -26,14 +27,14 @@ void BlameReadBack(const LastPhase& phase, const std::vector<OpenRead>& open, Re
   const std::string what = WordsOfRead(read.op);
   if (read.lacks != nullptr) {
     recovery->unwritable =
-        Redact("the store acknowledged a write that " + read.lacks->name() + " never showed (" +
-               what + " returned " + Shortened(DumpJson(read.answer)) + ")");
+        Redact(Format("the store acknowledged a write that {} never showed ({} returned {})",
+                      read.lacks->name(), what, Shortened(DumpJson(read.answer))));
   } else if (!read.answered) {
-    recovery->unreadable = Redact("no node answered " + what + " after a write");
+    recovery->unreadable = Redact(Format("no node answered {} after a write", what));
   } else {
     recovery->missing[read.silent->name()] = Redact(
-        read.silent->name() + " did not answer " + what + " after a write. " +
-        (read.silent->Running() ? EndOfNewestLog(*read.silent) : DescribeNode(*read.silent)));
+        Format("{} did not answer {} after a write. {}", read.silent->name(), what,
+               read.silent->Running() ? EndOfNewestLog(*read.silent) : DescribeNode(*read.silent)));
   }
   phase.ExcuseFailure(recovery);
 }
@@ -130,8 +131,8 @@ asio::awaitable<bool> KeptWrites::FollowUp(Recovery* recovery) {
     attempt = std::erase_if(calls, served) > 0 ? 0 : attempt + 1;
     if (attempt >= std::max(kFewestAttempts, nodes) && phase_.runner.Now() >= end) {
       recovery->unwritable =
-          Redact("no node answered " + WordsOfRead(calls[0].op) + " again (" +
-                 ErrorInOneLine(EventOf(calls[0].op, &calls[0].done).error) + ")");
+          Redact(Format("no node answered {} again ({})", WordsOfRead(calls[0].op),
+                        ErrorInOneLine(EventOf(calls[0].op, &calls[0].done).error)));
       phase_.ExcuseFailure(recovery);
       co_return false;
     }
@@ -174,8 +175,8 @@ asio::awaitable<bool> KeptWrites::TakeOutOfQueue(Recovery* recovery) {
     }
     if (!waits()) break;
     if (idle > 1 && phase_.runner.Now() >= end) {
-      recovery->unwritable = "the queue acknowledged the element " + DumpJson(queue.awaited()[0]) +
-                             ", which never came out";
+      recovery->unwritable = Format("the queue acknowledged the element {}, which never came out",
+                                    DumpJson(queue.awaited()[0]));
       if (queue.unknown_take() > 0)
         recovery->excuses.emplace_back("a dequeue of unknown outcome may have taken it");
       phase_.ExcuseFailure(recovery);
@@ -188,7 +189,7 @@ asio::awaitable<bool> KeptWrites::TakeOutOfQueue(Recovery* recovery) {
   }
   if (!repeats()) co_return true;
   recovery->unwritable =
-      "the element " + DumpJson(queue.repeated()) + " came out of the queue once too often";
+      Format("the element {} came out of the queue once too often", DumpJson(queue.repeated()));
   co_return false;
 }
 

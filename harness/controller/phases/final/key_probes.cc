@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/controller/phases/final/write_check.h"
 #include "harness/history/service.h"
 #include "harness/record/logins/secrets.h"
@@ -72,8 +73,8 @@ asio::awaitable<bool> KeyProbes::Takes(Node& node, KeyProbe* probe, int attempt)
     const Completion done = co_await kept_.requests().Send(node, op, attempt);
     const Event event = EventOf(op, &done);
     if (!AnsweredWrite(event)) {
-      probe->refused =
-          KindOfCall(op.f, op.value) + " " + DumpJson(op.key.is_null() ? op.value : op.key);
+      probe->refused = Format("{} {}", KindOfCall(op.f, op.value),
+                              DumpJson(op.key.is_null() ? op.value : op.key));
       probe->errors.push_back(ErrorInOneLine(event.error));
       if (WaitedInVain(event)) probe->waited_in_vain.insert(probe->errors.back());
       co_return false;
@@ -131,19 +132,19 @@ void KeyProbes::Blame(const KeyProbe& probe, bool others_take_it, Recovery* reco
   const std::string error = CommonestOf(probe.errors);
   const size_t more = failed_.size() - 1;
   const std::string what =
-      Redact("the " + probe.refused + " (" + std::to_string(probe.errors.size()) + " attempts, " +
-             error + (more > 0 ? "; " + std::to_string(more) + " more keys had failed" : "") + ")");
+      Redact(Format("the {} ({} attempts, {}{})", probe.refused, probe.errors.size(), error,
+                    more > 0 ? Format("; {} more keys had failed", more) : ""));
   const std::string& node = probe.node->name();
   if (others_take_it && survey_.HasRefusedWrites(*probe.node)) {
     // The node also refused before any fault, so it may not be meant to serve all keys.
-    return recovery->LeaveOut({CheckEnding::kUnfinished, "writes on " + node,
-                               "unlike the other nodes, it refused " + what});
+    return recovery->LeaveOut({CheckEnding::kUnfinished, Format("writes on {}", node),
+                               Format("unlike the other nodes, it refused {}", what)});
   }
   if (others_take_it) {
-    recovery->missing[node] =
-        node + " refused " + what + ", unlike the other nodes. " + EndOfNewestLog(*probe.node);
+    recovery->missing[node] = Format("{} refused {}, unlike the other nodes. {}", node, what,
+                                     EndOfNewestLog(*probe.node));
   } else {
-    recovery->unwritable = "no node took " + what;
+    recovery->unwritable = Format("no node took {}", what);
   }
   phase_.ExcuseFailure(recovery);
   if (const auto excuse = ExcuseOfError(error)) recovery->excuses.push_back(*excuse);

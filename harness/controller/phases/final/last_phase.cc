@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/controller/phases/final/convergence_reads.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/run/clients/answers.h"
@@ -41,7 +42,7 @@ void NoteNodesWithoutReads(const LastPhase& phase, Recovery* recovery) {
                                "the final operations are not just reads, so none is repeated"});
   }
   for (const Node* node : nodes) {
-    recovery->LeaveOut({CheckEnding::kDoesNotApply, "final reads on " + node->name(),
+    recovery->LeaveOut({CheckEnding::kDoesNotApply, Format("final reads on {}", node->name()),
                         "there are fewer clients than nodes"});
   }
 }

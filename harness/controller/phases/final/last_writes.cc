@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/record/logins/store_url.h"
@@ -105,8 +106,8 @@ asio::awaitable<void> JudgeLastWrites(const LastPhase& phase, const TestOptions&
     co_return;
   }
   if (!others.empty()) {
-    recovery->LeaveOut(
-        {CheckEnding::kDoesNotApply, "calls of " + Join(others), "the last writes lack them"});
+    recovery->LeaveOut({CheckEnding::kDoesNotApply, Format("calls of {}", Join(others)),
+                        "the last writes lack them"});
   }
   if (!unread) unread = last.kept.WhyNot();
   if (!unread->empty() && goes_on())
@@ -125,8 +126,9 @@ asio::awaitable<void> ProbeAgain(const LastPhase& phase, std::map<std::string, s
     if (!unready.contains(node->name()) || *with.give_up) continue;
     recovery->missing[node->name()] = unready.at(node->name());
     recovery->waited = std::max(recovery->waited, with.limit);
-    recovery->excuses.push_back("the probe of " + node->name() +
-                                " fails, but its clients get answers, perhaps from another node");
+    recovery->excuses.push_back(
+        Format("the probe of {} fails, but its clients get answers, perhaps from another node",
+               node->name()));
   }
 }
 

@@ -4,6 +4,7 @@
 
 #include <deque>
 
+#include "harness/base/format.h"
 #include "harness/history/service.h"
 #include "harness/record/logins/secrets.h"
 #include "harness/run/clients/answers.h"
@@ -126,9 +127,9 @@ asio::awaitable<void> UsedLocks::Run(const LastPhase& phase, LastRequests& reque
     left.pop_front();
     if (free) continue;
     if (++failures[lock] >= kFewestAttempts && late && !*phase.recovery.give_up) {
-      recovery->unwritable = Redact("no client could take and release the lock " + DumpJson(lock) +
-                                    " (" + std::to_string(failures[lock]) + " attempts, " +
-                                    ErrorInOneLine(last_.error) + ")");
+      recovery->unwritable =
+          Redact(Format("no client could take and release the lock {} ({} attempts, {})",
+                        DumpJson(lock), failures[lock], ErrorInOneLine(last_.error)));
       const Holders& holders = locks_.at(lock);
       const bool may_be_held = !holders.known.empty() || !holders.unknown.empty();
       if (may_be_held && ServiceOf(last_) != Service::kRejected)

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "harness/base/format.h"
 #include "harness/history/service.h"
 #include "harness/run/clients/answers.h"
 #include "harness/run/nodes/nodes.h"
@@ -308,14 +309,13 @@ void WriteCheck::Blame(const LastPhase& phase, Recovery* recovery) const {
       const std::vector<std::string>& errors = call.errors.at(node);
       if (never(node) && !call.passed.empty()) {
         recovery->LeaveOut(
-            {CheckEnding::kUnfinished, call.kind + " on " + node->name(),
-             "it has refused each one (" + CommonestOf(errors) + "), unlike the other nodes"});
+            {CheckEnding::kUnfinished, Format("{} on {}", call.kind, node->name()),
+             Format("it has refused each one ({}), unlike the other nodes", CommonestOf(errors))});
         continue;
       }
-      recovery->missing[node->name()] =
-          node->name() + " took no " + call.kind + " in " + std::to_string(errors.size()) +
-          " attempts (" + CommonestOf(errors) + "). " +
-          (node->Running() ? EndOfNewestLog(*node) : DescribeNode(*node));
+      recovery->missing[node->name()] = Format(
+          "{} took no {} in {} attempts ({}). {}", node->name(), call.kind, errors.size(),
+          CommonestOf(errors), node->Running() ? EndOfNewestLog(*node) : DescribeNode(*node));
       if (!target.MustRecover(*node)) excuses.insert("it may need an operator");
       if (const auto excuse = ExcuseOfError(CommonestOf(errors))) excuses.insert(*excuse);
       const bool any_would_do = survey_.WritesSideBySide(call.f) || target.ClientsFollowLeader();
@@ -325,7 +325,7 @@ void WriteCheck::Blame(const LastPhase& phase, Recovery* recovery) const {
     }
   }
   for (const std::string& fault : phase.recovery.unhealed)
-    excuses.insert(fault + " was not healed");
+    excuses.insert(Format("{} was not healed", fault));
   recovery->excuses.assign(excuses.begin(), excuses.end());
 }
 

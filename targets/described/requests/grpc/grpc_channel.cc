@@ -5,6 +5,7 @@
 
 #include <optional>
 
+#include "harness/base/format.h"
 #include "targets/common/http_client.h"
 #include "targets/common/store_socket.h"
 #include "targets/described/requests/channel.h"
@@ -75,8 +76,7 @@ class Http2Session {
  private:
   static size_t Require(ssize_t result) {
     if (result >= 0) return static_cast<size_t>(result);
-    throw StoreError("nonsense",
-                     std::string("HTTP/2: ") + nghttp2_strerror(static_cast<int>(result)));
+    throw StoreError("nonsense", Format("HTTP/2: {}", nghttp2_strerror(static_cast<int>(result))));
   }
 
   static int OnHeader(nghttp2_session*, const nghttp2_frame*, const uint8_t* name, size_t name_size,
@@ -123,17 +123,18 @@ Response ResponseOfCall(const RequestForm& form, Http2Session::Call call) {
   static const RE2 kStatus("([0-9]|1[0-6])");
   if (const uint32_t error = call.ending.value_or(NGHTTP2_NO_ERROR); error != NGHTTP2_NO_ERROR) {
     throw StoreError("connection-closed",
-                     std::string("the call ended with ") + nghttp2_http2_strerror(error));
+                     Format("the call ended with {}", nghttp2_http2_strerror(error)));
   }
   Response response;
   if (!RE2::FullMatch(call.headers["grpc-status"], kStatus, &response.status)) {
-    throw StoreError("nonsense", "the response has no status of gRPC, and the HTTP status " +
-                                     call.headers[":status"]);
+    throw StoreError("nonsense",
+                     Format("the response has no status of gRPC, and the HTTP status {}",
+                            call.headers[":status"]));
   }
   const std::string& name = GrpcStatusNames().at(response.status);
   response.sense = kSenses.contains(name) ? kSenses.at(name) : Response::kOtherError;
   response.status_in_file = name;
-  response.status_words = "status " + name;
+  response.status_words = Format("status {}", name);
   response.body = response.status == 0 ? form.grpc->Decode(call.data, form.lists_messages)
                                        : PercentDecoded(call.headers["grpc-message"]);
   response.headers = std::move(call.headers);
@@ -177,8 +178,8 @@ class GrpcChannel : public RequestChannel {
                      {"grpc-accept-encoding", "identity,gzip,deflate"},
                      {"content-type", "application/grpc"}});
     const int64_t timeout = std::min<int64_t>(route.timeout.count(), kLongestTimeout);
-    if (timeout > 0) metadata.emplace("grpc-timeout", std::to_string(timeout) + "m");
-    headers.insert(headers.end(), metadata.begin(), metadata.end());
+    if (timeout > 0) metadata.emplace("grpc-timeout", Format("{}m", timeout));
+    headers.append_range(metadata);
     return headers;
   }
 

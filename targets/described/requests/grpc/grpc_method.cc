@@ -7,6 +7,7 @@
 #include <re2/re2.h>
 #include <zlib.h>
 
+#include "harness/base/format.h"
 #include "harness/base/suggest.h"
 #include "harness/base/words.h"
 #include "targets/described/requests/channel.h"
@@ -38,7 +39,7 @@ const ProtoField& FieldNamed(const pb::Descriptor& type, const std::string& name
     if (type.field(i)->name() == name || type.field(i)->json_name() == name) return *type.field(i);
     known.push_back(type.field(i)->name());
   }
-  throw UsageError(UnknownWord("field of " + type.full_name(), name, known));
+  throw UsageError(UnknownWord(Format("field of {}", type.full_name()), name, known));
 }
 
 /// Calls `leaf` for each value of a body that is no message, and returns the body of its results.
@@ -46,7 +47,7 @@ using ProtoLeaf = std::function<Json(const ProtoField& field, const Json& value)
 Json MapProtoBody(const pb::Descriptor& type, const Json& body, const ProtoLeaf& leaf) {
   if (type.file()->name() == "google/protobuf/wrappers.proto") return leaf(*type.field(0), body);
   if (IsWellKnown(type)) return body;
-  if (!body.is_object()) throw UsageError("a " + type.full_name() + " must be an object");
+  if (!body.is_object()) throw UsageError(Format("a {} must be an object", type.full_name()));
   Json mapped = body;
   for (const auto& member : mapped.items()) {
     const ProtoField& field = FieldNamed(type, member.key());
@@ -68,13 +69,13 @@ const ProtoField* FollowProtoPath(const pb::Descriptor* type, std::span<Json> st
   for (Json& step : steps) {
     if (std::exchange(several, false)) {
       if (step.is_string() && !field->is_map())
-        throw UsageError(field->name() + " is a list: add [0] or [*]");
+        throw UsageError(Format("{} is a list: add [0] or [*]", field->name()));
       continue;
     }
     if (type != nullptr && IsWellKnown(*type)) return nullptr;
     if (type == nullptr || !step.is_string()) {
-      throw UsageError((field != nullptr ? field->name() : "the response") + " has no part " +
-                       DumpJson(step));
+      throw UsageError(Format("{} has no part {}",
+                              field != nullptr ? field->name() : "the response", DumpJson(step)));
     }
     field = &FieldNamed(*type, step);
     step = field->json_name();
@@ -173,7 +174,7 @@ class DynamicMethod : public GrpcMethod {
     // The parser merges messages that follow each other.
     if (!as_list) return JsonOfMessage(Join(messages, ""));
     for (std::string& message : messages) message = JsonOfMessage(message);
-    return "[" + Join(messages, ",") + "]";
+    return Format("[{}]", Join(messages, ","));
   }
 
  private:
@@ -188,8 +189,8 @@ class DynamicMethod : public GrpcMethod {
         !pb::util::BinaryToJsonString(types_.get(), UrlOf(*method_->output_type()),
                                       message->SerializeAsString(), &json, options)
              .ok()) {
-      throw StoreError("nonsense", "the response is no " + method_->output_type()->full_name() +
-                                       " as the .proto file has it");
+      throw StoreError("nonsense", Format("the response is no {} as the .proto file has it",
+                                          method_->output_type()->full_name()));
     }
     return json;
   }
@@ -214,8 +215,8 @@ class DynamicMethod : public GrpcMethod {
                                                      DumpJson(body), &message);
     if (status.ok()) return message;
     throw StoreError("malformed-request",
-                     "the body does not fit " + method_->input_type()->full_name() + ": " +
-                         std::string(status.message()),
+                     Format("the body does not fit {}: {}", method_->input_type()->full_name(),
+                            status.message()),
                      true);
   }
 

@@ -8,6 +8,7 @@
 
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/read_file.h"
 #include "harness/base/words.h"
 
@@ -25,11 +26,11 @@ class ProtoFiles : public pb::compiler::MultiFileErrorCollector {
   }
 
   void AddError(const std::string& file, int line, int, const std::string& message) override {
-    const std::string place = file + (line < 0 ? "" : ":" + std::to_string(line + 1));
+    const std::string place = file + (line < 0 ? "" : Format(":{}", line + 1));
     std::string path;
     std::string& first = tree_.VirtualFileToDiskFile(file, &path) || line >= 0 ? error_ : missing_;
     if (!first.empty()) return;
-    first = place + ": " + message;
+    first = Format("{}: {}", place, message);
     if (!path.empty() && RE2::PartialMatch(ContentOfFile(path), R"((?m)^\s*edition\s*=)")) {
       first = file +
               R"(: Cleave cannot read editions of protobuf. Name a copy with syntax = "proto3", )"
@@ -41,8 +42,8 @@ class ProtoFiles : public pb::compiler::MultiFileErrorCollector {
   void RequireType(const JsonReader& grpc, const pb::Descriptor& type) {
     const auto require = [&](const std::string& name) {
       if (pool_.FindFileContainingSymbol(name) != nullptr) return;
-      grpc.Fail("\"" + name + "\" is not defined. " + error_ + missing_ +
-                (missing_.empty() ? "" : R"( "imports" names further folders.)"));
+      grpc.Fail(Format("\"{}\" is not defined. {}{}{}", name, error_, missing_,
+                       missing_.empty() ? "" : R"( "imports" names further folders.)"));
     };
     if (!required_.insert(&type).second) return;
     require(type.full_name());
@@ -61,7 +62,7 @@ class ProtoFiles : public pb::compiler::MultiFileErrorCollector {
     for (const char* key : {"proto", "descriptor_set"}) {
       for (const std::string& text : grpc.Texts(key)) {
         const std::filesystem::path path = (folder / text).lexically_normal();
-        if (!is_regular_file(path)) grpc.Fail("there is no file " + path.string());
+        if (!is_regular_file(path)) grpc.Fail(Format("there is no file {}", path.string()));
         if (path.extension() == ".proto") names.push_back(NameOfSource(path, folder));
         if (path.extension() != ".proto") AddDescriptorSet(grpc, path, &names);
       }
@@ -84,7 +85,8 @@ class ProtoFiles : public pb::compiler::MultiFileErrorCollector {
     for (int i = 0; i < file.service_count(); ++i) {
       const pb::ServiceDescriptor& service = *file.service(i);
       for (int j = 0; j < service.method_count(); ++j) {
-        (*methods)[service.full_name() + "/" + service.method(j)->name()] = service.method(j);
+        (*methods)[Format("{}/{}", service.full_name(), service.method(j)->name())] =
+            service.method(j);
       }
     }
   }
@@ -106,7 +108,7 @@ class ProtoFiles : public pb::compiler::MultiFileErrorCollector {
                         std::vector<std::string>* names) {
     pb::FileDescriptorSet set;
     if (!set.ParseFromString(ContentOfFile(path)) || set.file().empty()) {
-      grpc.Fail(path.string() + " is neither a .proto file nor a descriptor set");
+      grpc.Fail(Format("{} is neither a .proto file nor a descriptor set", path.string()));
     }
     for (const pb::FileDescriptorProto& file : set.file()) {
       sets_.Add(file);
@@ -143,7 +145,7 @@ std::shared_ptr<const pb::MethodDescriptor> FindProtoMethod(const JsonReader& re
   }
   const pb::MethodDescriptor* const method = methods.at(name);
   if (method->client_streaming()) {
-    request.Fail(name + " takes a stream of requests, and Cleave sends only one");
+    request.Fail(Format("{} takes a stream of requests, and Cleave sends only one", name));
   }
   files->RequireType(grpc, *method->input_type());
   files->RequireType(grpc, *method->output_type());

@@ -7,6 +7,7 @@
 
 #include <fstream>
 
+#include "harness/base/format.h"
 #include "harness/base/scoped_fd.h"
 
 namespace cleave {
@@ -48,12 +49,12 @@ void ContainerCgroup::Set(const char* file, char value) const {
   if (path_.empty()) return;
   const ScopedFd control(open((path_ / file).c_str(), O_WRONLY | O_CLOEXEC));
   if (control.get() >= 0 && write(control.get(), &value, 1) == 1) return;
-  if (errno != ENOENT && errno != ENODEV) ThrowErrno("writing " + (path_ / file).string());
+  if (errno != ENOENT && errno != ENODEV) ThrowErrno(Format("writing {}", (path_ / file).string()));
 }
 
 void ContainerCgroup::Freeze() const {
   if (setxattr(path_.c_str(), kFrozenMark, "1", 1, 0) != 0 && errno != ENOENT) {
-    ThrowErrno("marking " + path_.string());
+    ThrowErrno(Format("marking {}", path_.string()));
   }
   Set("cgroup.freeze", '1');
 }

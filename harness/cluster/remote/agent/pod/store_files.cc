@@ -10,6 +10,7 @@
 #include <tuple>
 
 #include "harness/base/folders.h"
+#include "harness/base/format.h"
 #include "harness/cluster/processes/namespace_processes.h"
 #include "harness/cluster/remote/agent/fleeting_data.h"
 #include "harness/cluster/remote/agent/store_identity.h"
@@ -40,12 +41,12 @@ double WhenProcessBegan(pid_t pid) {
 class StoreFileList {
  public:
   StoreFileList(pid_t first, std::vector<std::string> places)
-      : root_("/proc/" + std::to_string(first) + "/root"),
+      : root_(Format("/proc/{}/root", first)),
         began_(WhenProcessBegan(first)),
         places_(std::move(places)) {}
 
   void AddProcess(pid_t pid) {
-    const std::filesystem::path folder = "/proc/" + std::to_string(pid);
+    const std::filesystem::path folder = Format("/proc/{}", pid);
     std::error_code error, gone;
     const std::string cwd = read_symlink(folder / "cwd", error);
     if (error == std::errc::permission_denied) {

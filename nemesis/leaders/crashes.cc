@@ -1,5 +1,5 @@
-// See blows.h.
-#include "nemesis/leaders/blows.h"
+// See crashes.h.
+#include "nemesis/leaders/crashes.h"
 
 #include "harness/base/json_at.h"
 #include "harness/history/faults/storm_steps.h"
@@ -7,7 +7,7 @@
 #include "harness/run/sleep.h"
 #include "nemesis/choice.h"
 #include "nemesis/leaders/stage.h"
-#include "nemesis/points/strike.h"
+#include "nemesis/points/point_action.h"
 
 namespace cleave {
 namespace {
@@ -15,9 +15,9 @@ namespace {
 using namespace std::chrono_literals;
 
 /// See harness/run/faults/call_traps.h.
-Json TrapOf(const AimedBlow& aim, const std::set<std::string>& struck,
+Json TrapOf(const AimedCrash& aim, const std::set<std::string>& struck,
             const std::vector<std::string>& probed) {
-  const bool crashes = aim.blow != StormBlow::kDiskError;
+  const bool crashes = aim.crash != CrashKind::kDiskError;
   Json trap = {{"calls", aim.calls}, {"count", aim.count}, {"after", crashes}, {"freeze", crashes}};
   trap["new"] = {{"share", 1}, {"ms", 0}, {"common", Json::array()}, {"seed", 0}};
   trap["skip"] = probed;
@@ -28,20 +28,20 @@ Json TrapOf(const AimedBlow& aim, const std::set<std::string>& struck,
 
 }  // namespace
 
-asio::awaitable<void> StormBlows::Crash(Node& node, StormBlow blow, uint64_t seed,
-                                        std::string place) {
-  const bool power = blow == StormBlow::kPowerLoss || blow == StormBlow::kTornPowerLoss;
+asio::awaitable<void> StormCrashes::Crash(Node& node, CrashKind kind, uint64_t seed,
+                                          std::string place) {
+  const bool power = kind == CrashKind::kPowerLoss || kind == CrashKind::kTornPowerLoss;
   co_await node.Kill();
-  const PowerLoss loss = {.torn = blow == StormBlow::kTornPowerLoss, .seed = seed};
+  const PowerLoss loss = {.torn = kind == CrashKind::kTornPowerLoss, .seed = seed};
   if (power) co_await LosePowerOn(node, loss);
   ++(power ? power_losses_ : kills_);
-  Json crash = {{"node", node.name()}, {"power", power}};
-  if (!place.empty()) crash["text"] = place;
-  context_.mark(kStormCrashEvent, crash);
+  Json mark = {{"node", node.name()}, {"power", power}};
+  if (!place.empty()) mark["text"] = place;
+  context_.mark(kStormCrashEvent, mark);
   tell_(node, !place.empty() ? place : node.name() + (power ? " lost power" : " was killed"));
 }
 
-asio::awaitable<StormBlows::Claim> StormBlows::ClaimServer(const Node& node) {
+asio::awaitable<StormCrashes::Claim> StormCrashes::ClaimServer(const Node& node) {
   ActionBoard& board = *context_.actions;
   while (claim_.expired() && (board.fault_at_work || board.servers_claimed) && !work_.over()) {
     co_await Sleep(2ms);
@@ -53,91 +53,92 @@ asio::awaitable<StormBlows::Claim> StormBlows::ClaimServer(const Node& node) {
   co_return claim;
 }
 
-asio::awaitable<void> StormBlows::Restart(Node& node, StormBlow blow, uint64_t seed,
-                                          StormTime down) {
-  if (blow == StormBlow::kNone && node.Running()) co_return;
+asio::awaitable<void> StormCrashes::Restart(Node& node, CrashKind kind, uint64_t seed,
+                                            StormTime down) {
+  if (kind == CrashKind::kNone && node.Running()) co_return;
   const Claim claim = co_await ClaimServer(node);
   if (!claim) co_return;
-  if (blow != StormBlow::kNone && node.Running()) co_await Crash(node, blow, seed, std::string());
+  if (kind != CrashKind::kNone && node.Running()) co_await Crash(node, kind, seed, std::string());
   if (down > 0s) co_await Sleep(down);
   co_await context_.holds.Start(context_.target, node);
 }
 
-asio::awaitable<void> StormBlows::RestartBeside(Victim victim, StormBlow blow, uint64_t seed) {
-  co_await Restart(*victim.node, blow, seed, victim.down);
+asio::awaitable<void> StormCrashes::RestartBeside(Victim victim, CrashKind kind, uint64_t seed) {
+  co_await Restart(*victim.node, kind, seed, victim.down);
   --striking_;
 }
 
-asio::awaitable<void> StormBlows::CrashAll(std::vector<Victim> victims, StormBlow blow,
-                                           uint64_t seed) {
+asio::awaitable<void> StormCrashes::CrashAll(std::vector<Victim> victims, CrashKind kind,
+                                             uint64_t seed) {
   striking_ += static_cast<int>(victims.size());
-  for (const Victim& victim : victims) work_.Begin(RestartBeside(victim, blow, seed));
+  for (const Victim& victim : victims) work_.Begin(RestartBeside(victim, kind, seed));
   const std::function<bool()> done = [this] { return striking_ == 0; };
   co_await work_.Wait(1h, done);
 }
 
-void StormBlows::Aim(Node& node, const AimedBlow& aim, uint64_t seed) {
-  if (aim.blow == StormBlow::kNone || work_.over()) return;
+void StormCrashes::Aim(Node& node, const AimedCrash& aim, uint64_t seed) {
+  if (aim.crash == CrashKind::kNone || work_.over()) return;
   lifted_ = false;
   ++lurking_;
   work_.Begin(Lurk(node, aim, seed));
 }
 
-asio::awaitable<void> StormBlows::Lurk(Node& node, AimedBlow aim, uint64_t seed) {
+asio::awaitable<void> StormCrashes::Lurk(Node& node, AimedCrash aim, uint64_t seed) {
   const auto executor = co_await asio::this_coro::executor;
   const Json task = {{"do", "points"}};
   const Json points = co_await node.Perform(task);
   const std::vector<std::string> probed = context_.leader_storm->probed[node.name()].Given(points);
   Claim down;
-  for (int blows = 0; blows < aim.times && !lifted_ && !work_.over(); ++blows) {
+  for (int hits = 0; hits < aim.times && !lifted_ && !work_.over(); ++hits) {
     const Json trap = TrapOf(aim, PointsHitBy(aim), probed);
-    Ambush ambush(executor, std::vector<Node*>(1, &node), trap);
-    while (!ambush.Settled()) co_await Sleep(2ms);
+    TrapSet traps(executor, std::vector<Node*>(1, &node), trap);
+    while (!traps.Settled()) co_await Sleep(2ms);
     // The trap is set first, because the calls of a recovery are points too.
     if (down) co_await context_.holds.Start(context_.target, node);
     striking_ -= std::exchange(down, nullptr) != nullptr;
-    while (ambush.node() == nullptr && !lifted_ && !work_.over()) co_await Sleep(5ms);
-    if (!ambush.error().empty()) throw FaultError(ambush.error());
+    while (traps.node() == nullptr && !lifted_ && !work_.over()) co_await Sleep(5ms);
+    if (!traps.error().empty()) throw FaultError(traps.error());
     // The healing of such a fault may wait for the server that this trap holds.
-    const bool spared = ambush.node() == nullptr || context_.leader_storm->taken(node);
+    const bool spared = traps.node() == nullptr || context_.leader_storm->taken(node);
     if (!spared) down = co_await ClaimServer(node);
     striking_ += down != nullptr;
-    if (down) co_await Strike(node, ambush, aim, seed + blows);
-    ambush.Lift();
-    while (!ambush.Settled()) co_await Sleep(2ms);
+    if (down) co_await Strike(node, traps, aim, seed + hits);
+    traps.Lift();
+    while (!traps.Settled()) co_await Sleep(2ms);
   }
   if (down) co_await context_.holds.Start(context_.target, node);
   striking_ -= down != nullptr;
   --lurking_;
 }
 
-asio::awaitable<void> StormBlows::Strike(Node& node, Ambush& ambush, AimedBlow aim, uint64_t seed) {
+asio::awaitable<void> StormCrashes::Strike(Node& node, TrapSet& traps, AimedCrash aim,
+                                           uint64_t seed) {
   // Meanwhile the server may act on an error that it has ignored.
   constexpr auto kTimeAfterError = 300ms;
-  const StormBlow blow = aim.blow;
-  PointsHitBy(aim).insert(TextAt(ambush.hit(), "point"));
-  auto effect = blow == StormBlow::kKill ? PointStrike::kKill : PointStrike::kPowerLoss;
+  const CrashKind kind = aim.crash;
+  PointsHitBy(aim).insert(TextAt(traps.hit(), "point"));
+  auto effect = kind == CrashKind::kKill ? PointAction::kKill : PointAction::kPowerLoss;
   std::string error;
-  if (blow == StormBlow::kDiskError) {
+  if (kind == CrashKind::kDiskError) {
     context_.leader_storm->disk_fails(node, true);
-    const Json failed = co_await ambush.Fail("eio");
+    const Json failed = co_await traps.Fail("eio");
     error = TextAt(failed, "error");
-    effect = error.empty() ? PointStrike::kKill : PointStrike::kError;
+    effect = error.empty() ? PointAction::kKill : PointAction::kError;
     co_await Sleep(kTimeAfterError);
   }
-  const std::string place = DescribeStrike(effect, node.name(), ambush.hit(), error);
+  const std::string place = DescribeStrike(effect, node.name(), traps.hit(), error);
   ++hits_;
-  co_await Crash(node, blow, seed, place);
+  co_await Crash(node, kind, seed, place);
   context_.leader_storm->disk_fails(node, false);
 }
 
-asio::awaitable<void> StormBlows::Lift() {
+asio::awaitable<void> StormCrashes::Lift() {
   lifted_ = true;
   const std::function<bool()> done = [this] { return lurking_ == 0; };
   co_await work_.Wait(1h, done);
 }
 
-void StormBlows::AddEvidence(Evidence* evidence) const {
+void StormCrashes::AddEvidence(Evidence* evidence) const {
   evidence->update({{"kills", kills_}, {"power-losses", power_losses_}, {"points", hits_}});
 }
 

@@ -1,5 +1,5 @@
 // One trap on several nodes.
-#include "nemesis/points/ambush.h"
+#include "nemesis/points/trap_set.h"
 
 #include <gtest/gtest.h>
 
@@ -19,15 +19,15 @@ class NodeThatSpringsAtOnce : public MemoryNode {
   bool trapped = false;
 };
 
-TEST(Ambush, ATrapThatSpringsAtOnceLeavesNoneOnTheOtherNodes) {
+TEST(TrapSet, ATrapThatSpringsAtOnceLeavesNoneOnTheOtherNodes) {
   const TemporaryDirectory folder;
   NodeThatSpringsAtOnce first("n1", folder.path()), second("n2", folder.path());
   asio::io_context io;
-  std::optional<Ambush> ambush;
+  std::optional<TrapSet> traps;
   const std::vector<Node*> nodes = {&first, &second};
-  asio::post(io, [&] { ambush.emplace(io.get_executor(), nodes, Json::object()); });
+  asio::post(io, [&] { traps.emplace(io.get_executor(), nodes, Json::object()); });
   io.run();
-  EXPECT_EQ(ambush->node(), &first);
+  EXPECT_EQ(traps->node(), &first);
   EXPECT_TRUE(first.trapped);
   EXPECT_FALSE(second.trapped);
 }

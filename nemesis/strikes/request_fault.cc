@@ -1,5 +1,5 @@
-// See request_strike.h. The names in these tables are stored in users' schedules.
-#include "nemesis/strikes/request_strike.h"
+// See request_fault.h. The names in these tables are stored in users' schedules.
+#include "nemesis/strikes/request_fault.h"
 
 #include <algorithm>
 #include <array>
@@ -7,6 +7,7 @@
 #include <optional>
 #include <span>
 
+#include "harness/base/format.h"
 #include "harness/base/json_reader.h"
 #include "harness/base/random.h"
 #include "harness/base/words.h"
@@ -16,7 +17,7 @@
 namespace cleave {
 namespace {
 
-using enum RequestStrike::Kind;
+using enum RequestFault::Kind;
 
 const std::vector<std::string>& NamesOfStrikes() {
   static const std::vector<std::string> names = {
@@ -30,10 +31,10 @@ const std::vector<std::string>& NamesOfDeaths() {
   return names;
 }
 
-std::string NameOfStruckNode(int node) { return "n" + std::to_string(node + 1); }
+std::string NameOfStruckNode(int node) { return Format("n{}", node + 1); }
 
 struct StrikeTurn {
-  RequestStrike::Kind kind;
+  RequestFault::Kind kind;
   bool overlaps = false;
 };
 
@@ -67,7 +68,7 @@ std::vector<StrikeTurn> TurnsOn(const StrikeSpace& space) {
   for (const StrikeTurn& turn :
        space.needs_each_link ? Turns(kTurnsAgainstSingleCopies) : Turns(kTurnsAgainstQuorums)) {
     const bool alone = turn.kind == kStall || turn.kind == kCrash;
-    if (!RequestStrike{.kind = turn.kind}.DoesWithout(space.without)) continue;
+    if (!RequestFault{.kind = turn.kind}.DoesWithout(space.without)) continue;
     if (alone || !space.pairs.empty()) turns.push_back(turn);
   }
   if (turns.empty()) turns.push_back({kHoldAll});
@@ -115,7 +116,7 @@ size_t ReadNameOfStrike(const JsonReader& in, const std::string& key,
   return found - names.begin();
 }
 
-RequestStrike ReadStrike(const JsonReader& in, int nodes) {
+RequestFault ReadStrike(const JsonReader& in, int nodes) {
   constexpr int kMostMessages = 1000, kLongest = 600'000;
   in.RequireKeys(
       {"round", "strike", "between", "message", "ms", "delay-ms", "overlaps", "death", "seed"},
@@ -131,21 +132,20 @@ RequestStrike ReadStrike(const JsonReader& in, int nodes) {
     if (pair.back() == nodes) in.Fail(UnknownWord("node", name, names));
   }
   if (pair.size() != 2) in.Fail(R"("between" must name two nodes)");
-  return {
-      .number = number("round", INT32_MAX, 0),
-      .kind = static_cast<RequestStrike::Kind>(ReadNameOfStrike(in, "strike", NamesOfStrikes())),
-      .pair = {pair[0], pair[1]},
-      .message = number("message", kMostMessages, 0),
-      .ms = number("ms", kLongest, 0),
-      .delay_ms = number("delay-ms", kLongest, 0),
-      .overlaps = in.Flag("overlaps"),
-      .death = static_cast<RequestStrike::Death>(ReadNameOfStrike(in, "death", NamesOfDeaths())),
-      .seed = static_cast<uint64_t>(number("seed", INT32_MAX, 0))};
+  return {.number = number("round", INT32_MAX, 0),
+          .kind = static_cast<RequestFault::Kind>(ReadNameOfStrike(in, "strike", NamesOfStrikes())),
+          .pair = {pair[0], pair[1]},
+          .message = number("message", kMostMessages, 0),
+          .ms = number("ms", kLongest, 0),
+          .delay_ms = number("delay-ms", kLongest, 0),
+          .overlaps = in.Flag("overlaps"),
+          .death = static_cast<RequestFault::Death>(ReadNameOfStrike(in, "death", NamesOfDeaths())),
+          .seed = static_cast<uint64_t>(number("seed", INT32_MAX, 0))};
 }
 
 }  // namespace
 
-std::set<Link> RequestStrike::Links(int nodes) const {
+std::set<Link> RequestFault::Links(int nodes) const {
   const int from = sender(), to = receiver();
   const auto closes = [&](int a, int b) {
     switch (kind) {
@@ -173,46 +173,46 @@ std::set<Link> RequestStrike::Links(int nodes) const {
   return links;
 }
 
-bool RequestStrike::DoesWithout(const std::set<std::string>& ingredients) const {
+bool RequestFault::DoesWithout(const std::set<std::string>& ingredients) const {
   if (kind == kLoseAnswer) return !ingredients.contains("reset");
   if (kind == kStall) return !ingredients.contains("pause");
   if (kind == kAbsence && ingredients.contains("absence")) return false;
   return !Crashes() || !ingredients.contains("kill");
 }
 
-std::string RequestStrike::When() const {
+std::string RequestFault::When() const {
   if (message == 0) return "Right after a write was acknowledged";
   if (pair.first == pair.second) return "During a request";
-  return "At message " + std::to_string(message) + " after a request, from " +
-         NameOfStruckNode(sender()) + " to " + NameOfStruckNode(receiver());
+  return Format("At message {} after a request, from {} to {}", message, NameOfStruckNode(sender()),
+                NameOfStruckNode(receiver()));
 }
 
-std::string RequestStrike::What() const {
+std::string RequestFault::What() const {
   const std::string from = NameOfStruckNode(sender()), to = NameOfStruckNode(receiver());
-  const std::string length = Duration(ms * kMillisecond), time = " for " + length;
+  const std::string length = Duration(ms * kMillisecond), time = Format(" for {}", length);
   const std::string died = death == kKill ? " was killed" : " lost power";
   switch (kind) {
-    case kHoldLink: return "the link from " + from + " to " + to + " was held" + time;
-    case kHoldInbound: return "all links to " + to + " were held" + time;
-    case kHoldAll: return "all links were held" + time;
-    case kHoldPair: return "the links between " + from + " and " + to + " were held" + time;
-    case kHoldOutbound: return "all links from " + from + " were held" + time;
-    case kIsolate: return "all links of " + from + " were held" + time;
-    case kLoseAnswer: return "the answer of " + to + " was lost";
-    case kStall: return from + " was paused" + time;
-    case kCrashAll: return "every node" + died + ", and restarted";
-    case kAbsence: return from + died + ", and stayed down for up to " + length;
+    case kHoldLink: return Format("the link from {} to {} was held{}", from, to, time);
+    case kHoldInbound: return Format("all links to {} were held{}", to, time);
+    case kHoldAll: return Format("all links were held{}", time);
+    case kHoldPair: return Format("the links between {} and {} were held{}", from, to, time);
+    case kHoldOutbound: return Format("all links from {} were held{}", from, time);
+    case kIsolate: return Format("all links of {} were held{}", from, time);
+    case kLoseAnswer: return Format("the answer of {} was lost", to);
+    case kStall: return Format("{} was paused{}", from, time);
+    case kCrashAll: return Format("every node{}, and restarted", died);
+    case kAbsence: return Format("{}{}, and stayed down for up to {}", from, died, length);
     case kCrash: break;
   }
-  if (from == to || ms == 0) return from + died + ", and restarted";
-  return from + died + " and restarted, and its links with " + to + " were held" + time;
+  if (from == to || ms == 0) return Format("{}{}, and restarted", from, died);
+  return Format("{}{} and restarted, and its links with {} were held{}", from, died, to, time);
 }
 
-RequestStrike DrawStrike(const StrikeSpace& space, int64_t number) {
+RequestFault DrawStrike(const StrikeSpace& space, int64_t number) {
   // Slow links stretch a request, but must stay far below each timeout.
   constexpr int64_t kDelaysPerTimeout = 100, kLongestDelay = 10;
   Random first = Random::For(space.seed, "turns");
-  Random random = Random::For(space.seed, "strike " + std::to_string(number));
+  Random random = Random::For(space.seed, Format("strike {}", number));
   const std::vector<StrikeTurn> turns = TurnsOn(space);
   // A run may end within the first cycle, so it begins anywhere.
   const uint64_t place = first.Below(turns.size()) + number, cycle = place / turns.size();
@@ -224,7 +224,7 @@ RequestStrike DrawStrike(const StrikeSpace& space, int64_t number) {
   }
   // The offsets shift with each cycle, so that every kind meets every link, message and length.
   const auto shifted = [&] { return first.Below(1 << 20) + place % turns.size() + cycle; };
-  RequestStrike strike = {.number = number, .kind = turn.kind, .overlaps = turn.overlaps};
+  RequestFault strike = {.number = number, .kind = turn.kind, .overlaps = turn.overlaps};
   strike.message = 1 + static_cast<int>(shifted() % kMostMessagesOfRequest);
   if (turn.kind == kAbsence || turn.kind == kCrashAll) strike.message = 0;
   const uint64_t link = shifted();
@@ -240,15 +240,15 @@ RequestStrike DrawStrike(const StrikeSpace& space, int64_t number) {
         std::clamp<int64_t>(space.timeouts_ms[0] / kDelaysPerTimeout, 1, kLongestDelay);
   }
   if (strike.Crashes() && !space.without.contains("power-loss")) {
-    strike.death = random.Chance(0.75) ? RequestStrike::kPowerLoss : RequestStrike::kTornPowerLoss;
+    strike.death = random.Chance(0.75) ? RequestFault::kPowerLoss : RequestFault::kTornPowerLoss;
   }
   strike.seed = random.Below(INT32_MAX);
   return strike;
 }
 
-Json ToJson(const std::vector<RequestStrike>& strikes) {
+Json ToJson(const std::vector<RequestFault>& strikes) {
   Json list = Json::array();
-  for (const RequestStrike& strike : strikes) {
+  for (const RequestFault& strike : strikes) {
     Json json = {{"round", strike.number}, {"strike", NamesOfStrikes().at(strike.kind)}};
     json["between"] =
         Json::array({NameOfStruckNode(strike.pair.first), NameOfStruckNode(strike.pair.second)});
@@ -261,14 +261,14 @@ Json ToJson(const std::vector<RequestStrike>& strikes) {
   return list;
 }
 
-std::vector<RequestStrike> ReadRequestStrikes(const Json& json, int nodes) {
+std::vector<RequestFault> ReadRequestFaults(const Json& json, int nodes) {
   if (json.is_null()) return {};
   const JsonReader all(json, "the storm");
   if (!json.is_array() || json.empty()) all.Fail(R"("drawn" must list one or more strikes)");
-  std::vector<RequestStrike> strikes;
+  std::vector<RequestFault> strikes;
   for (const Json& one : json) {
     const int64_t place = std::ssize(strikes) + 1;
-    strikes.push_back(ReadStrike(all.Part("strike " + std::to_string(place), one), nodes));
+    strikes.push_back(ReadStrike(all.Part(Format("strike {}", place), one), nodes));
     if (strikes.back().number == 0) strikes.back().number = place;
   }
   return strikes;

@@ -1,8 +1,9 @@
-// See strike.h.
-#include "nemesis/points/strike.h"
+// See point_action.h.
+#include "nemesis/points/point_action.h"
 
 #include <algorithm>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/run/faults/line_kind.h"
 #include "nemesis/choice.h"
@@ -15,9 +16,9 @@ namespace {
 constexpr int64_t kLongestPointWait = 3'600'000;  // milliseconds
 constexpr Number kStallLength = {"ms", 500, 6000, kLongestPointWait};
 
-const PointStrike& AnyStrikeFor(const std::string& fault, const CallAim& aim, Random& random) {
-  std::vector<const PointStrike*> usual, fitting;
-  for (const PointStrike& strike : PointStrikes()) {
+const PointAction& AnyStrikeFor(const std::string& fault, const CallAim& aim, Random& random) {
+  std::vector<const PointAction*> usual, fitting;
+  for (const PointAction& strike : PointActions()) {
     if (strike.fault != fault || !strike.usual) continue;
     usual.push_back(&strike);
     const bool fits = aim.call.empty() ? aim.empty() || aim.OnSockets() == strike.OnSockets()
@@ -39,16 +40,16 @@ void CompleteStrike(const std::string& fault, Random& random, Json* parameters) 
     const bool open = shape.is_null() || shape == "leader";
     all["how"] = open ? Json(AnyStrikeFor(fault, aim, random).how) : shape;
   }
-  const PointStrike& strike = FindPointStrike(fault, all["how"]);
+  const PointAction& strike = FindPointAction(fault, all["how"]);
   const bool fits = aim.call.empty() ? !aim.OnSockets() || strike.OnSockets()
                                      : std::ranges::contains(strike.calls, aim.call);
-  if (!fits) throw FaultError(Join({strike.how, "hits only the calls", Join(strike.calls)}, " "));
+  if (!fits) throw FaultError(Format("{} hits only the calls {}", strike.how, Join(strike.calls)));
   aim.WriteInto(parameters);
   for (const char* time : {"wait-ms", "restart-ms"}) {
     if (all.contains(time)) CompleteNumber({time, 0, 0, kLongestPointWait}, random, parameters);
   }
-  if (strike.effect == PointStrike::kStall) CompleteNumber(kStallLength, random, parameters);
-  if (strike.effect != PointStrike::kPowerLoss) return;
+  if (strike.effect == PointAction::kStall) CompleteNumber(kStallLength, random, parameters);
+  if (strike.effect != PointAction::kPowerLoss) return;
   if (!all.contains("unsynced")) all["unsynced"] = random.Chance(0.5) ? "lost" : "torn";
   if (all["unsynced"] != "lost" && all["unsynced"] != "torn") {
     in.Expect("unsynced", R"("lost" or "torn")", all["unsynced"]);
@@ -58,10 +59,10 @@ void CompleteStrike(const std::string& fault, Random& random, Json* parameters) 
 
 }  // namespace
 
-const std::vector<PointStrike>& PointStrikes() {
-  using enum PointStrike::Effect;
+const std::vector<PointAction>& PointActions() {
+  using enum PointAction::Effect;
   static const std::vector<std::string> files = KindsOfCalls(false), sockets = KindsOfCalls(true);
-  static const std::vector<PointStrike> strikes = {
+  static const std::vector<PointAction> strikes = {
       {kCrashPoint, "kill", kKill, "kill", files},
       {kCrashPoint, "power-loss", kPowerLoss, "power-loss", files},
       {kCrashPoint, "power-loss-strict", kPowerLoss, "power-loss", files, false},
@@ -79,17 +80,17 @@ const std::vector<PointStrike>& PointStrikes() {
   return strikes;
 }
 
-const PointStrike& FindPointStrike(const std::string& fault, const Json& how) {
+const PointAction& FindPointAction(const std::string& fault, const Json& how) {
   std::vector<std::string> known;
-  for (const PointStrike& strike : PointStrikes()) {
+  for (const PointAction& strike : PointActions()) {
     if (strike.fault != fault) continue;
     if (how == strike.how) return strike;
     known.emplace_back(strike.how);
   }
-  throw FaultError(fault + " has no strike " + DumpJson(how) + "; there are " + Join(known));
+  throw FaultError(Format("{} has no strike {}; there are {}", fault, DumpJson(how), Join(known)));
 }
 
-asio::awaitable<Json> ChoosePointStrike(std::string fault, FaultContext& context, Json parameters) {
+asio::awaitable<Json> ChoosePointAction(std::string fault, FaultContext& context, Json parameters) {
   if (parameters.is_null()) parameters = Json::object();
   std::vector<std::string_view> known = {"shape", "how",    "nodes",   "call",      "file",
                                          "count", "missed", "wait-ms", "following", "instead-of"};
@@ -115,14 +116,14 @@ asio::awaitable<Json> ChoosePointStrike(std::string fault, FaultContext& context
   co_return parameters;
 }
 
-std::string DescribeStrike(PointStrike::Effect effect, const std::string& node, const Json& hit,
+std::string DescribeStrike(PointAction::Effect effect, const std::string& node, const Json& hit,
                            const std::string& what) {
-  if (effect == PointStrike::kKill) return node + " was killed " + PlaceOfHit(hit);
-  if (effect == PointStrike::kPowerLoss) return node + " lost power " + PlaceOfHit(hit);
+  if (effect == PointAction::kKill) return Format("{} was killed {}", node, PlaceOfHit(hit));
+  if (effect == PointAction::kPowerLoss) return Format("{} lost power {}", node, PlaceOfHit(hit));
   const std::string after = hit.value("after", "");
-  return "on " + node + ", `" + hit.value("before", "") +
-         (effect == PointStrike::kError ? "` ended with " : "` stalled for ") + what +
-         (after.empty() ? "" : ", after `" + after + "`");
+  return Format("on {}, `{}{} {}{}", node, hit.value("before", ""),
+                effect == PointAction::kError ? "` ended with" : "` stalled for", what,
+                after.empty() ? "" : Format(", after `{}`", after));
 }
 
 }  // namespace cleave

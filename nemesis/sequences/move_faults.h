@@ -21,7 +21,7 @@ inline constexpr char kMoveTurn[] = "move-turn";
 /// What may follow a strike.
 inline constexpr char kMoveBack[] = "move back", kRestartOfParties[] = "restart both groups";
 
-struct MoveStrike {
+struct MoveFault {
   enum Party : uint8_t { kSource, kDestination, kRouter };
   enum How : uint8_t {
     kKill,
@@ -38,10 +38,10 @@ struct MoveStrike {
   const char* fault() const { return how == kKill ? "kill" : "partition"; }
 };
 
-const std::vector<MoveStrike>& MoveStrikes();
+const std::vector<MoveFault>& MoveFaults();
 
 struct MoveTurn {
-  size_t strike = 0;   // in MoveStrikes
+  size_t strike = 0;   // in MoveFaults
   size_t moment = 0;   // the third of the move in which it comes
   std::string sequel;  // kMoveBack, kRestartOfParties or ""
 
@@ -81,7 +81,7 @@ struct NodesAtMove {
 
 /// The parameters of the strike's fault. `move` has those of the move. Random groups stand in for
 /// the parties that it does not name, and random members for unknown leaders.
-Json AimAtMove(const MoveStrike& strike, const Json& move, const StoreShape& shape,
+Json AimAtMove(const MoveFault& strike, const Json& move, const StoreShape& shape,
                const NodesAtMove& nodes, Random& random);
 /// The same for the step of a sequel.
 Json AimSequel(const std::string& sequel, const Json& move, const StoreShape& shape,

@@ -10,7 +10,7 @@
 namespace cleave {
 
 /// A value of the parameter "how". It is also a shape of its fault.
-struct PointStrike {
+struct PointAction {
   enum Effect { kKill, kPowerLoss, kError, kStall };
 
   const char* fault;
@@ -24,16 +24,16 @@ struct PointStrike {
   bool Crashes() const { return effect == kKill || effect == kPowerLoss; }
 };
 
-const std::vector<PointStrike>& PointStrikes();
+const std::vector<PointAction>& PointActions();
 /// Throws FaultError if the fault has no such strike.
-const PointStrike& FindPointStrike(const std::string& fault, const Json& how);
+const PointAction& FindPointAction(const std::string& fault, const Json& how);
 
 /// Fault::Choose. It leaves the point open, and without "nodes" also the node.
-asio::awaitable<Json> ChoosePointStrike(std::string fault, FaultContext& context, Json parameters);
+asio::awaitable<Json> ChoosePointAction(std::string fault, FaultContext& context, Json parameters);
 
 /// "n2 was killed after `rename log.tmp` and before `write log`". `what` is the error of a call, or
 /// the length of a stall.
-std::string DescribeStrike(PointStrike::Effect effect, const std::string& node, const Json& hit,
+std::string DescribeStrike(PointAction::Effect effect, const std::string& node, const Json& hit,
                            const std::string& what = "");
 
 }  // namespace cleave

@@ -1,5 +1,5 @@
 // Tests the tour of strikes at a move, whom each hits, and how the parties of a move are chosen.
-#include "nemesis/sequences/move_strikes.h"
+#include "nemesis/sequences/move_faults.h"
 
 #include <gtest/gtest.h>
 
@@ -14,7 +14,7 @@ StoreShape ShapeForMoves() {
           StoreShape::kDeclared};
 }
 
-std::string AimedAtMove(const MoveStrike& strike, const StoreShape& shape = ShapeForMoves(),
+std::string AimedAtMove(const MoveFault& strike, const StoreShape& shape = ShapeForMoves(),
                         const NodeSet& serving = {}) {
   Random random(1);
   const Json move = ParseJson(R"({"from":"g1","to":"g2","nodes":["n3"]})");
@@ -22,9 +22,9 @@ std::string AimedAtMove(const MoveStrike& strike, const StoreShape& shape = Shap
   return DumpJson(AimAtMove(strike, move, shape, nodes, random));
 }
 
-TEST(MoveStrikes, HitTheirParty) {
-  using enum MoveStrike::Party;
-  using enum MoveStrike::How;
+TEST(MoveFaults, HitTheirParty) {
+  using enum MoveFault::Party;
+  using enum MoveFault::How;
   EXPECT_EQ(AimedAtMove({kSource, kKill}), R"({"nodes":["n1"]})");
   EXPECT_EQ(AimedAtMove({kDestination, kKill, true}), R"({"nodes":["n4","n5","n6"]})");
   EXPECT_EQ(AimedAtMove({kRouter, kKill}), R"({"nodes":["n3"]})");
@@ -32,8 +32,8 @@ TEST(MoveStrikes, HitTheirParty) {
   EXPECT_EQ(AimedAtMove({kDestination, kMute}), R"({"groups":[["n5"],["n1"]],"one-way":true})");
 }
 
-TEST(MoveStrikes, LoseTheSourcesAnswersToRoutersAndSpareTheMove) {
-  const MoveStrike strike = {MoveStrike::kRouter, MoveStrike::kLoseAnswers};
+TEST(MoveFaults, LoseTheSourcesAnswersToRoutersAndSpareTheMove) {
+  const MoveFault strike = {MoveFault::kRouter, MoveFault::kLoseAnswers};
   const StoreShape routed = {{{"g1", {"n1", "n2"}, "n1"}, {"g2", {"n5"}, "n5"}},
                              StoreShape::kDeclared};
   EXPECT_EQ(AimedAtMove(strike, routed, {"n3", "n4", "n6"}),
@@ -44,17 +44,17 @@ TEST(MoveStrikes, LoseTheSourcesAnswersToRoutersAndSpareTheMove) {
             R"({"groups":[["n1"],["n2"]],"one-way":true})");
 }
 
-TEST(MoveStrikes, TreatTheSourceAndTheDestinationAlike) {
-  std::map<MoveStrike::Party, std::multiset<std::pair<MoveStrike::How, bool>>> ways;
-  for (const MoveStrike& strike : MoveStrikes()) {
+TEST(MoveFaults, TreatTheSourceAndTheDestinationAlike) {
+  std::map<MoveFault::Party, std::multiset<std::pair<MoveFault::How, bool>>> ways;
+  for (const MoveFault& strike : MoveFaults()) {
     ways[strike.party].emplace(strike.how, strike.whole_group);
   }
-  EXPECT_EQ(ways[MoveStrike::kSource], ways[MoveStrike::kDestination]);
+  EXPECT_EQ(ways[MoveFault::kSource], ways[MoveFault::kDestination]);
 }
 
-TEST(MoveStrikes, ComeInTurnWhereverTheTourBegins) {
+TEST(MoveFaults, ComeInTurnWhereverTheTourBegins) {
   const MoveTour tour;
-  const size_t lap = MoveStrikes().size();
+  const size_t lap = MoveFaults().size();
   const std::vector<std::string> all = tour.Names();
   for (uint64_t first = 0; first <= tour.Length(); ++first) {
     std::set<size_t> strikes;
@@ -75,28 +75,28 @@ TEST(MoveStrikes, ComeInTurnWhereverTheTourBegins) {
   }
 }
 
-TEST(MoveStrikes, AreInTheThirdOfTheirMoment) {
+TEST(MoveFaults, AreInTheThirdOfTheirMoment) {
   Random random(1);
   for (size_t i = 0; i < 300; ++i) {
     EXPECT_EQ(static_cast<size_t>(3 * ShareBeforeStrike(i % 3, random)), i % 3);
   }
 }
 
-TEST(MoveStrikes, TheWordOfTheSequenceMayNameTheFirstTurn) {
+TEST(MoveFaults, TheWordOfTheSequenceMayNameTheFirstTurn) {
   EXPECT_EQ(FirstTurnIn("strike-moves:18"), 18U);
   for (const char* word : {"strike-moves", "strike-moves:", "strike-moves:-1", "blackout:1"}) {
     EXPECT_EQ(FirstTurnIn(word), std::nullopt) << word;
   }
 }
 
-TEST(MoveStrikes, IsolateANodeThatLeadsBothParties) {
+TEST(MoveFaults, IsolateANodeThatLeadsBothParties) {
   StoreShape shape = ShapeForMoves();
   shape.groups[1] = {"g2", {"n1", "n4", "n5"}, "n1"};
-  EXPECT_EQ(AimedAtMove({MoveStrike::kDestination, MoveStrike::kMute}, shape),
+  EXPECT_EQ(AimedAtMove({MoveFault::kDestination, MoveFault::kMute}, shape),
             R"({"groups":[["n1"],["n2","n3","n4","n5","n6"]]})");
 }
 
-TEST(MoveStrikes, GetTwoDifferentGroupsAndOnlyWhatIsOpen) {
+TEST(MoveFaults, GetTwoDifferentGroupsAndOnlyWhatIsOpen) {
   Random random(1);
   Json move = {{"from", "g2"}};
   ChooseParties(ShapeForMoves(), {"from", "to"}, "7", random, &move);

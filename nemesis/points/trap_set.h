@@ -8,14 +8,14 @@
 
 namespace cleave {
 
-class Ambush {
+class TrapSet {
  public:
   /// Sets the traps as soon as the executor runs. See harness/run/faults/call_traps.h.
-  Ambush(const asio::any_io_executor& executor, const std::vector<Node*>& nodes, const Json& trap);
+  TrapSet(const asio::any_io_executor& executor, const std::vector<Node*>& nodes, const Json& trap);
   /// Only stops looking, because the nodes may be gone. The traps stay unless Lift was called.
-  ~Ambush();
-  Ambush(const Ambush&) = delete;
-  Ambush& operator=(const Ambush&) = delete;
+  ~TrapSet();
+  TrapSet(const TrapSet&) = delete;
+  TrapSet& operator=(const TrapSet&) = delete;
 
   /// Where the trap has sprung; nullptr until then.
   Node* node() const;

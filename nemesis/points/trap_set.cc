@@ -1,11 +1,12 @@
-// See ambush.h.
-#include "nemesis/points/ambush.h"
+// See trap_set.h.
+#include "nemesis/points/trap_set.h"
 
+#include "harness/base/format.h"
 #include "harness/run/spawn.h"
 
 namespace cleave {
 
-struct Ambush::Shared {
+struct TrapSet::Shared {
   asio::any_io_executor executor;
   std::string id;
   std::vector<Node*> nodes;  // that have the trap
@@ -32,7 +33,7 @@ struct Ambush::Shared {
       answered = true;
       while (!trap.is_null() && seen.is_null() && self->looks) seen = co_await on->Perform(await);
     } catch (const std::exception& failure) {
-      self->error = on->name() + ": " + failure.what();
+      self->error = Format("{}: {}", on->name(), failure.what());
       if (!answered) --self->requests;
     }
     if (seen.is_null() || !self->looks) co_return;
@@ -45,25 +46,25 @@ struct Ambush::Shared {
   }
 };
 
-Ambush::Ambush(const asio::any_io_executor& executor, const std::vector<Node*>& nodes,
-               const Json& trap)
+TrapSet::TrapSet(const asio::any_io_executor& executor, const std::vector<Node*>& nodes,
+                 const Json& trap)
     : shared_(std::make_shared<Shared>(Shared{executor, "", nodes})) {
-  static uint64_t ambushes = 0;
-  shared_->id = std::to_string(++ambushes);
+  static uint64_t trap_sets = 0;
+  shared_->id = std::to_string(++trap_sets);
   // A trap may spring before Set returns. Nobody would remove those that are set after that.
   for (Node* node : nodes) {
     if (shared_->looks) Shared::Set(shared_, node, trap);
   }
 }
 
-Ambush::~Ambush() { shared_->looks = false; }
+TrapSet::~TrapSet() { shared_->looks = false; }
 
-Node* Ambush::node() const { return shared_->node; }
-const Json& Ambush::hit() const { return shared_->hit; }
-const std::string& Ambush::error() const { return shared_->error; }
-bool Ambush::Settled() const { return shared_->requests == 0; }
+Node* TrapSet::node() const { return shared_->node; }
+const Json& TrapSet::hit() const { return shared_->hit; }
+const std::string& TrapSet::error() const { return shared_->error; }
+bool TrapSet::Settled() const { return shared_->requests == 0; }
 
-asio::awaitable<Json> Ambush::Fail(std::string how) {
+asio::awaitable<Json> TrapSet::Fail(std::string how) {
   const Json answer = {{"answer", how}};
   const Json set = {{"do", "trap"}, {"id", shared_->id}, {"trap", answer}};
   const Json await = {{"do", "await-trap"}, {"id", shared_->id}, {"ms", 5000}, {"answered", true}};
@@ -72,7 +73,7 @@ asio::awaitable<Json> Ambush::Fail(std::string how) {
   co_return co_await on.Perform(await);
 }
 
-void Ambush::Lift() {
+void TrapSet::Lift() {
   shared_->looks = false;
   for (Node* on : std::exchange(shared_->nodes, {})) Shared::Set(shared_, on, nullptr);
 }

@@ -10,7 +10,7 @@
 
 namespace cleave {
 
-struct RequestStrike {
+struct RequestFault {
   /// The first three come before the message arrives, and the others after it.
   enum Kind : uint8_t {
     kHoldLink,     // from the sender to the receiver
@@ -69,10 +69,10 @@ struct StrikeSpace {
 
 /// The kinds, the links, the messages and the lengths take turns, each in a cycle of its own.
 /// Strike 0 holds a pair of links alone, which shows whether the store needs each link.
-RequestStrike DrawStrike(const StrikeSpace& space, int64_t number);
+RequestFault DrawStrike(const StrikeSpace& space, int64_t number);
 
-/// For the parameter kDrawnCourse. ReadRequestStrikes throws UsageError.
-Json ToJson(const std::vector<RequestStrike>& strikes);
-std::vector<RequestStrike> ReadRequestStrikes(const Json& json, int nodes);
+/// For the parameter kDrawnCourse. ReadRequestFaults throws UsageError.
+Json ToJson(const std::vector<RequestFault>& strikes);
+std::vector<RequestFault> ReadRequestFaults(const Json& json, int nodes);
 
 }  // namespace cleave

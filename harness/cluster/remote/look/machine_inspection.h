@@ -16,10 +16,10 @@
 
 namespace cleave {
 
-class MachineSight {
+class MachineInspection {
  public:
   /// Begins to log in, so that several machines do so at once.
-  explicit MachineSight(Machine machine);
+  explicit MachineInspection(Machine machine);
   /// Fills the members below.
   void Look();
   /// The machine's TCP sockets at this moment.
@@ -49,7 +49,7 @@ class MachineSight {
   ScopedFd line_;  // closed first, because a shell behind sudo ends only with its input
 };
 
-using MachineSights = std::vector<std::unique_ptr<MachineSight>>;
-MachineSights LookAt(const std::vector<Machine>& machines);
+using MachineInspections = std::vector<std::unique_ptr<MachineInspection>>;
+MachineInspections LookAt(const std::vector<Machine>& machines);
 
 }  // namespace cleave

@@ -5,30 +5,30 @@
 #include "nemesis/actions/action.h"
 #include "nemesis/leaders/round.h"
 #include "nemesis/leaders/work.h"
-#include "nemesis/points/ambush.h"
+#include "nemesis/points/trap_set.h"
 
 namespace cleave {
 
-class StormBlows {
+class StormCrashes {
  public:
-  /// `tell` gets each blow in words, such as "n2 was killed".
-  StormBlows(FaultContext& context, StormWork& work,
-             std::function<void(const Node&, const std::string&)> tell)
+  /// `tell` gets each crash in words, such as "n2 was killed".
+  StormCrashes(FaultContext& context, StormWork& work,
+               std::function<void(const Node&, const std::string&)> tell)
       : context_(context), work_(work), tell_(std::move(tell)) {}
 
   /// Also starts a server that has ended by itself. Spares one that another fault has taken.
-  asio::awaitable<void> Restart(Node& node, StormBlow blow, uint64_t seed, StormTime down = {});
+  asio::awaitable<void> Restart(Node& node, CrashKind kind, uint64_t seed, StormTime down = {});
   struct Victim {
     Node* node = nullptr;
     StormTime down = {};  // until it starts again
   };
   /// Crashes all these nodes at once, and returns when they have started again.
-  asio::awaitable<void> CrashAll(std::vector<Victim> victims, StormBlow blow, uint64_t seed);
+  asio::awaitable<void> CrashAll(std::vector<Victim> victims, CrashKind kind, uint64_t seed);
   /// Strikes in the background, if the call comes before Lift.
-  void Aim(Node& node, const AimedBlow& aim, uint64_t seed);
+  void Aim(Node& node, const AimedCrash& aim, uint64_t seed);
   /// Returns when all struck servers have been started again.
   asio::awaitable<void> Lift();
-  /// Blows that cut may hit each point once more.
+  /// Crashes that cut may hit each point once more.
   void ForgetCuts() { cut_at_.clear(); }
 
   bool Striking() const { return striking_ > 0; }
@@ -40,21 +40,21 @@ class StormBlows {
   using Claim = std::shared_ptr<ActionBoard::ServerClaim>;
   /// Null if the storm is over, or another fault has taken the node.
   asio::awaitable<Claim> ClaimServer(const Node& node);
-  asio::awaitable<void> RestartBeside(Victim victim, StormBlow blow, uint64_t seed);
+  asio::awaitable<void> RestartBeside(Victim victim, CrashKind kind, uint64_t seed);
   /// `place` says at which call it strikes, and may be empty.
-  asio::awaitable<void> Crash(Node& node, StormBlow blow, uint64_t seed, std::string place);
-  /// A blow that cuts takes a whole round, so all kinds of them go through the points together.
-  std::set<std::string>& PointsHitBy(const AimedBlow& aim) {
-    return aim.cuts ? cut_at_ : struck_[aim.blow];
+  asio::awaitable<void> Crash(Node& node, CrashKind kind, uint64_t seed, std::string place);
+  /// A crash that cuts takes a whole round, so all kinds of them go through the points together.
+  std::set<std::string>& PointsHitBy(const AimedCrash& aim) {
+    return aim.cuts ? cut_at_ : struck_[aim.crash];
   }
-  asio::awaitable<void> Lurk(Node& node, AimedBlow aim, uint64_t seed);
-  asio::awaitable<void> Strike(Node& node, Ambush& ambush, AimedBlow aim, uint64_t seed);
+  asio::awaitable<void> Lurk(Node& node, AimedCrash aim, uint64_t seed);
+  asio::awaitable<void> Strike(Node& node, TrapSet& traps, AimedCrash aim, uint64_t seed);
 
   FaultContext& context_;
   StormWork& work_;
   const std::function<void(const Node&, const std::string&)> tell_;
   int lurking_ = 0, striking_ = 0;
-  std::map<StormBlow, std::set<std::string>> struck_;  // points
+  std::map<CrashKind, std::set<std::string>> struck_;  // points
   std::set<std::string> cut_at_;
   std::weak_ptr<ActionBoard::ServerClaim> claim_;
   bool lifted_ = false;

@@ -1,5 +1,5 @@
-// See move_strikes.h.
-#include "nemesis/sequences/move_strikes.h"
+// See move_faults.h.
+#include "nemesis/sequences/move_faults.h"
 
 #include <re2/re2.h>
 
@@ -19,17 +19,17 @@ constexpr size_t kMomentCount = std::size(kMomentsOfMove);
 constexpr size_t kSequelCount = std::size(kSequelsOfStrike);
 
 /// The source takes writes only until the move has begun, so no answer is left to lose later on.
-size_t MomentsOf(const MoveStrike& strike) {
-  return strike.how == MoveStrike::kLoseAnswers ? 1 : kMomentCount;
+size_t MomentsOf(const MoveFault& strike) {
+  return strike.how == MoveFault::kLoseAnswers ? 1 : kMomentCount;
 }
 
 /// The sequence's own step stands only for a single node.
-const char* ShapeOfStrike(const MoveStrike& strike) {
-  if (strike.how == MoveStrike::kMute || strike.how == MoveStrike::kLoseAnswers) {
+const char* ShapeOfStrike(const MoveFault& strike) {
+  if (strike.how == MoveFault::kMute || strike.how == MoveFault::kLoseAnswers) {
     return "leader-one-way";
   }
   if (!strike.whole_group) return "one";
-  return strike.how == MoveStrike::kKill ? "all" : "halves";
+  return strike.how == MoveFault::kKill ? "all" : "halves";
 }
 
 std::string AnyNodeAmong(const NodeSet& nodes, Random& random) {
@@ -75,43 +75,43 @@ NodeSet RoutersOfWrites(const Json& move, const ReplicaGroup& from, const Replic
 
 }  // namespace
 
-const std::vector<MoveStrike>& MoveStrikes() {
-  using enum MoveStrike::Party;
-  using enum MoveStrike::How;
+const std::vector<MoveFault>& MoveFaults() {
+  using enum MoveFault::Party;
+  using enum MoveFault::How;
   // Like strikes lie apart, because a run plays only a stretch of the list.
-  static const std::vector<MoveStrike> strikes = {{kSource, kKill},
-                                                  {kDestination, kMute, true},
-                                                  {kSource, kCutFromFollowers},
-                                                  {kDestination, kIsolate},
-                                                  {kRouter, kLoseAnswers},
-                                                  {kSource, kIsolate, true},
-                                                  {kDestination, kKill, true},
-                                                  {kSource, kMute},
-                                                  {kRouter, kKill},
-                                                  {kDestination, kCutFromFollowers},
-                                                  {kSource, kMute, true},
-                                                  {kDestination, kKill},
-                                                  {kSource, kIsolate},
-                                                  {kDestination, kIsolate, true},
-                                                  {kRouter, kIsolate},
-                                                  {kSource, kKill, true},
-                                                  {kDestination, kMute}};
+  static const std::vector<MoveFault> strikes = {{kSource, kKill},
+                                                 {kDestination, kMute, true},
+                                                 {kSource, kCutFromFollowers},
+                                                 {kDestination, kIsolate},
+                                                 {kRouter, kLoseAnswers},
+                                                 {kSource, kIsolate, true},
+                                                 {kDestination, kKill, true},
+                                                 {kSource, kMute},
+                                                 {kRouter, kKill},
+                                                 {kDestination, kCutFromFollowers},
+                                                 {kSource, kMute, true},
+                                                 {kDestination, kKill},
+                                                 {kSource, kIsolate},
+                                                 {kDestination, kIsolate, true},
+                                                 {kRouter, kIsolate},
+                                                 {kSource, kKill, true},
+                                                 {kDestination, kMute}};
   return strikes;
 }
 
 std::string MoveTurn::Name() const {
   constexpr const char* kVerbs[] = {"kill", "isolate", "cut", "mute"};
   constexpr const char* kParties[] = {"source", "destination", "router"};
-  const MoveStrike& own = MoveStrikes().at(strike);
-  if (own.how == MoveStrike::kLoseAnswers) return "lose answers to routers";
+  const MoveFault& own = MoveFaults().at(strike);
+  if (own.how == MoveFault::kLoseAnswers) return "lose answers to routers";
   std::vector<std::string> words = {kVerbs[own.how], kParties[own.party]};
-  if (own.party != MoveStrike::kRouter) words.emplace_back(own.whole_group ? "group" : "leader");
-  if (own.how == MoveStrike::kCutFromFollowers) words.emplace_back("from followers");
+  if (own.party != MoveFault::kRouter) words.emplace_back(own.whole_group ? "group" : "leader");
+  if (own.how == MoveFault::kCutFromFollowers) words.emplace_back("from followers");
   words.emplace_back(kMomentsOfMove[moment]);
   return Join(words, " ");
 }
 
-MoveTour::MoveTour() : strikes_(MoveStrikes().size()) {
+MoveTour::MoveTour() : strikes_(MoveFaults().size()) {
   std::iota(strikes_.begin(), strikes_.end(), 0);
 }
 
@@ -121,25 +121,25 @@ MoveTour::MoveTour(const SequenceLimits& limits) : MoveTour() {
   for (const auto& choice : FaultsFor(*sequence, limits)) {
     faults.insert(choice.second.begin(), choice.second.end());
   }
-  const auto is_allowed = [&](const MoveStrike& strike) {
+  const auto is_allowed = [&](const MoveFault& strike) {
     return faults.contains(strike.fault()) &&
            !IsAvoided(AvoidedOnAnyNode(limits), strike.fault(), ShapeOfStrike(strike));
   };
-  std::erase_if(strikes_, [&](size_t strike) { return !is_allowed(MoveStrikes()[strike]); });
+  std::erase_if(strikes_, [&](size_t strike) { return !is_allowed(MoveFaults()[strike]); });
   restarts_ = faults.contains("partition") &&
-              is_allowed({MoveStrike::kSource, MoveStrike::kKill, /*whole_group=*/true});
+              is_allowed({MoveFault::kSource, MoveFault::kKill, /*whole_group=*/true});
 }
 
 MoveTurn MoveTour::At(uint64_t number) const {
   CHECK(!strikes_.empty()) << "no strike at a move is allowed";
   const uint64_t place = number % strikes_.size(), lap = number % Length() / strikes_.size();
-  const MoveStrike& strike = MoveStrikes()[strikes_[place]];
+  const MoveFault& strike = MoveFaults()[strikes_[place]];
   // Neighbours differ in both, so that a short run has all moments and all sequels.
   MoveTurn turn = {
       strikes_[place], (place + lap) % MomentsOf(strike),
       kSequelsOfStrike[(place + place / kMomentCount + lap + lap / kMomentCount) % kSequelCount]};
   // Only a cut can keep the move waiting while the servers are killed.
-  if (turn.sequel == kRestartOfParties && (!restarts_ || strike.how == MoveStrike::kKill)) {
+  if (turn.sequel == kRestartOfParties && (!restarts_ || strike.how == MoveFault::kKill)) {
     turn.sequel.clear();
   }
   return turn;
@@ -150,7 +150,7 @@ uint64_t MoveTour::Length() const { return strikes_.size() * kMomentCount * kSeq
 std::vector<std::string> MoveTour::Names() const {
   std::vector<std::string> names;
   for (const size_t strike : strikes_) {
-    for (size_t moment = 0; moment < MomentsOf(MoveStrikes()[strike]); ++moment) {
+    for (size_t moment = 0; moment < MomentsOf(MoveFaults()[strike]); ++moment) {
       names.push_back(MoveTurn{strike, moment, ""}.Name());
     }
   }
@@ -166,31 +166,31 @@ std::optional<uint64_t> FirstTurnIn(const std::string& word) {
   return turn;
 }
 
-Json AimAtMove(const MoveStrike& strike, const Json& move, const StoreShape& shape,
+Json AimAtMove(const MoveFault& strike, const Json& move, const StoreShape& shape,
                const NodesAtMove& nodes, Random& random) {
   const NodeSet& all = nodes.all;
   ReplicaGroup own = PartyOfMove(shape, TextAt(move, "from"), TextAt(move, "to"), random);
   ReplicaGroup other = PartyOfMove(shape, TextAt(move, "to"), own.name, random);
-  if (strike.party == MoveStrike::kDestination) std::swap(own, other);
+  if (strike.party == MoveFault::kDestination) std::swap(own, other);
 
   NodeSet struck = strike.whole_group ? own.members : NodeSet{own.leader};
-  if (strike.party == MoveStrike::kRouter && strike.how != MoveStrike::kLoseAnswers) {
+  if (strike.party == MoveFault::kRouter && strike.how != MoveFault::kLoseAnswers) {
     struck = {RouterOfMove(move, NodesBesides(all, {own.leader, other.leader}), all, random)};
   }
   Json parameters = Json::object();
-  if (strike.how == MoveStrike::kKill) {
+  if (strike.how == MoveFault::kKill) {
     parameters["nodes"] = struck;
     return parameters;
   }
 
   // Groups may share nodes, and even their leader. A cut that has no two sides isolates the leader.
   NodeSet far = NodesBesides(all, struck);
-  if (strike.how == MoveStrike::kCutFromFollowers) far = NodesBesides(own.members, struck);
-  if (strike.how == MoveStrike::kMute) {
+  if (strike.how == MoveFault::kCutFromFollowers) far = NodesBesides(own.members, struck);
+  if (strike.how == MoveFault::kMute) {
     far = {other.leader};
     struck.erase(other.leader);
   }
-  if (strike.how == MoveStrike::kLoseAnswers) {
+  if (strike.how == MoveFault::kLoseAnswers) {
     far = RoutersOfWrites(move, own, other, nodes.serving, random);
     // Any member may answer, but one that is a router itself must still hear its peers.
     if (own.Among(far) + other.Among(far) == 0) struck = own.members;
@@ -201,7 +201,7 @@ Json AimAtMove(const MoveStrike& strike, const Json& move, const StoreShape& sha
     far = NodesBesides(all, struck);
   }
   parameters["groups"] = Json::array({Json(struck), Json(far)});
-  const bool one_way = strike.how == MoveStrike::kMute || strike.how == MoveStrike::kLoseAnswers;
+  const bool one_way = strike.how == MoveFault::kMute || strike.how == MoveFault::kLoseAnswers;
   if (has_sides && one_way) parameters["one-way"] = true;
   return parameters;
 }

@@ -1,5 +1,5 @@
-// See machine_sight.h.
-#include "harness/cluster/remote/look/machine_sight.h"
+// See machine_inspection.h.
+#include "harness/cluster/remote/look/machine_inspection.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "harness/base/format.h"
 #include "harness/base/shell_word.h"
 #include "harness/cluster/remote/agent/store_identity.h"
 #include "harness/cluster/remote/agent_command.h"
@@ -55,7 +56,7 @@ asio::awaitable<void> InspectInto(const Machine& machine, Json* container) {
 
 }  // namespace
 
-MachineSight::MachineSight(Machine machine) : machine_(std::move(machine)) {
+MachineInspection::MachineInspection(Machine machine) : machine_(std::move(machine)) {
   Machine plain = machine_;
   plain.agent.clear();
   if (!plain.container.empty()) {
@@ -77,9 +78,9 @@ MachineSight::MachineSight(Machine machine) : machine_(std::move(machine)) {
 }
 
 /// The marks part the answer from what a login prints.
-std::string MachineSight::Ask(const std::string& script) {
+std::string MachineInspection::Ask(const std::string& script) {
   const std::string begin = "cleave-begin\n", end = "\ncleave-end\n";
-  const std::string request = "echo cleave-begin; " + script + "; echo; echo cleave-end\n";
+  const std::string request = Format("echo cleave-begin; {}; echo; echo cleave-end\n", script);
   if (line_.get() < 0 || send(line_.get(), request.data(), request.size(), MSG_NOSIGNAL) < 0) {
     return "";
   }
@@ -99,7 +100,7 @@ std::string MachineSight::Ask(const std::string& script) {
   return mark == std::string::npos ? "" : answer.substr(mark + begin.size());
 }
 
-void MachineSight::AskEngine() {
+void MachineInspection::AskEngine() {
   Json container;
   try {
     asio::io_context io;
@@ -132,24 +133,25 @@ void MachineSight::AskEngine() {
   command = ShownCommand(words);
 }
 
-void MachineSight::Look() {
+void MachineInspection::Look() {
   addresses = AddressesOfTables(Ask("cat /proc/net/fib_trie /proc/net/if_inet6"));
   if (!machine_.container.empty()) AskEngine();
   const Json& running = machine_.running;
   std::string number;
   if (running.contains("pid_file")) {
     const std::string file = QuotedForSh(running.value("pid_file", ""));
-    number = Ask("[ -f " + file + " ] && head -c 32 " + file);
+    number = Ask(Format("[ -f {} ] && head -c 32 {}", file, file));
   } else if (running.contains("unit")) {
-    number = Ask("systemctl show --value -p MainPID -- " + QuotedForSh(running.value("unit", "")));
+    number = Ask(
+        Format("systemctl show --value -p MainPID -- {}", QuotedForSh(running.value("unit", ""))));
   }
   const auto named = std::strtoul(number.c_str(), nullptr, 10);
   if (named == 0) return;
   pid = std::to_string(named);
-  command = ShownCommand(Ask("cat /proc/" + pid + "/cmdline"));
+  command = ShownCommand(Ask(Format("cat /proc/{}/cmdline", pid)));
 }
 
-std::vector<ListedSocket> MachineSight::Sockets() {
+std::vector<ListedSocket> MachineInspection::Sockets() {
   std::string table = Ask("cat /proc/net/tcp /proc/net/tcp6");
   if (table.empty() && first_process_ != 0) {  // The image has no shell.
     table = ProcessFile(first_process_, "net/tcp") + ProcessFile(first_process_, "net/tcp6");
@@ -158,15 +160,16 @@ std::vector<ListedSocket> MachineSight::Sockets() {
   return ParseSocketTable(table);
 }
 
-bool MachineSight::Holds(const ListedSocket& socket) {
-  return Ask("ls -l /proc/[0-9]*/fd").contains("socket:[" + socket.inode + "]");
+bool MachineInspection::Holds(const ListedSocket& socket) {
+  return Ask("ls -l /proc/[0-9]*/fd").contains(Format("socket:[{}]", socket.inode));
 }
 
-MachineSights LookAt(const std::vector<Machine>& machines) {
-  MachineSights sights;
-  for (const Machine& machine : machines) sights.push_back(std::make_unique<MachineSight>(machine));
-  for (const auto& sight : sights) sight->Look();
-  return sights;
+MachineInspections LookAt(const std::vector<Machine>& machines) {
+  MachineInspections inspections;
+  for (const Machine& machine : machines)
+    inspections.push_back(std::make_unique<MachineInspection>(machine));
+  for (const auto& inspection : inspections) inspection->Look();
+  return inspections;
 }
 
 }  // namespace cleave
