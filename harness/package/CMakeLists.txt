@@ -33,7 +33,7 @@ if(CLEAVE_TESTS AND NOT CLEAVE_SANITIZE)
   add_test(NAME cleave_package:PackagesEndToEnd
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package_test.sh ${PROJECT_BINARY_DIR})
   add_test(NAME cleave_package:RunnersEndToEnd
-    COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/runners_test.py ${PROJECT_BINARY_DIR})
+    COMMAND ${TEST_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/runners_test.py ${PROJECT_BINARY_DIR})
   set_tests_properties(cleave_package:RunnersEndToEnd PROPERTIES TIMEOUT 600
     SKIP_REGULAR_EXPRESSION "\\[  SKIPPED \\]")
   add_test(NAME cleave_package:InRootLeavesTheKernelAlone

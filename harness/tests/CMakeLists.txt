@@ -1,12 +1,23 @@
 # The C++ tests here are a part of cleave_cli_test: see ../commands/cli/CMakeLists.txt.
 
-# The system's Python comes first, because its packages have jsonschema.
+# The tests run on the Python that .python-version chooses. They start it as a server too, so they
+# need its real path, and not that of a version manager's shim.
+execute_process(COMMAND python3 -c "import os, sys; print(os.path.realpath(sys.executable))"
+  WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE python OUTPUT_STRIP_TRAILING_WHITESPACE)
+set(TEST_PYTHON ${python} CACHE INTERNAL "")
+# These scripts import Debian's jsonschema or kazoo, which only the system's Python has.
 find_program(SYSTEM_PYTHON python3 HINTS /usr/bin)
+set(with_debian_modules schemas_test.py schemas/values_test.py result/result_test.py
+  connect/contract_test.py audit/zookeeper_test.py)
+
 # cleave_python_test(NAME SCRIPT ARGUMENT…): the script gets the program before these arguments.
 function(cleave_python_test name script)
+  set(python ${TEST_PYTHON})
+  if(script IN_LIST with_debian_modules)
+    set(python ${SYSTEM_PYTHON})
+  endif()
   add_test(NAME cleave_cli:${name}
-    COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/${script} $<TARGET_FILE:cleave>
-            ${ARGN})
+    COMMAND ${python} -B ${CMAKE_CURRENT_SOURCE_DIR}/${script} $<TARGET_FILE:cleave> ${ARGN})
   set_tests_properties(cleave_cli:${name} PROPERTIES SKIP_REGULAR_EXPRESSION "\\[  SKIPPED \\]"
     ENVIRONMENT PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR})
 endfunction()

@@ -21,6 +21,24 @@ READY = {"environment": {"UP": "{data}/up"}, "ready": ["test", "-e", "{data}/up"
 BROKER = {"name": "broker", "nodes": 1, "ports": {"port": 8000}, "start": program("broker"),
           "ready": "tcp://{ip}:{port}", "url": "http://{ip}:{port}",
           "avoid": ["kill"]}  # It has no disk.
+# A correct lock that expires after a tenth of a second, and that nobody can release before.
+LEASED_LOCK = """
+import fcntl, sys, time
+from cleave_client import Fail, serve
+class Client:
+    def acquire(self, key, _):
+        with open(sys.argv[1], "a+") as file:
+            fcntl.flock(file, fcntl.LOCK_EX)
+            file.seek(0)
+            grants = file.readlines()
+            if grants and time.monotonic() < float(grants[-1]) + 0.1:
+                raise Fail("conflict")
+            print(time.monotonic(), file=file)
+            return len(grants) + 1
+    def release(self, key, _):
+        pass
+serve(Client)
+"""
 
 
 def workers(*mistake, **more):
@@ -109,6 +127,16 @@ class Locks(Stack):
     def test_two_holders_are_named_by_their_nodes(self):
         said = self.says(1, self.holders("no-lock"), "--nemesis", "none", "--time-limit", "2s")
         self.assertRegex(said, r"two holders at once.* n\d \(holder\) held it")
+
+    def test_a_holder_that_outlasts_its_lease_stops_no_run(self):
+        self.write("leased.py", LEASED_LOCK)
+        store = {"name": "leased", "nodes": 1, "start": ["sleep", "600"], "ready": ["true"],
+                 "offers": {"lock": ["acquire", "release"]},
+                 "client": ["python3", "leased.py", "{data}/lock"]}
+        run = ["--workload", "lock", "--nemesis", "none", "--concurrency", 3, "--seed", 1,
+               "--rate", 30, "--time-limit", "6s", "--recovery-time", 0]
+        self.assertIn("two-holders", self.says(1, store, *run))
+        self.assertIn("within a lease of 0.1", self.says(0, store | {"lease": "100ms"}, *run))
 
 
 class Services(Stack):

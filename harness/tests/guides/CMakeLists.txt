@@ -3,7 +3,7 @@
 function(cleave_guide page)
   cmake_parse_arguments(ARG "" SHORT_UNTIL "" ${ARGN})
   cmake_path(GET page STEM stem)
-  set(command ${SYSTEM_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/guides_test.py $<TARGET_FILE:cleave>
+  set(command ${TEST_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/guides_test.py $<TARGET_FILE:cleave>
               ${PROJECT_SOURCE_DIR}/${page})
   set(names cleave_cli:WholeGuideEndToEnd.${stem})
   add_test(NAME ${names} COMMAND ${command} --whole)

@@ -1,7 +1,7 @@
 # The night starts each script briefly, so that none of them rots.
 function(cleave_measurement name)
   add_test(NAME cleave_measure:${name}
-    COMMAND ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py $<TARGET_FILE:cleave> ${ARGN})
+    COMMAND ${TEST_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py $<TARGET_FILE:cleave> ${ARGN})
   set_tests_properties(cleave_measure:${name} PROPERTIES TIMEOUT 1800)
 endfunction()
 
@@ -24,7 +24,7 @@ cleave_measurement(seeded_bugs explore --only raft/stale-read)
 cleave_measurement(sql_silence postgres --transactions 2000)
 add_test(NAME cleave_measure:shrinking
   COMMAND sh -c "rm -rf shrunk && exec \"$@\" shrunk --only demo" -
-          ${SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/shrinking.py $<TARGET_FILE:cleave>)
+          ${TEST_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/shrinking.py $<TARGET_FILE:cleave>)
 
 # Each entry of the gallery is a hunt.
 file(GLOB_RECURSE galleries ${PROJECT_SOURCE_DIR}/targets/gallery.json)
