@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <charconv>
 #include <map>
+#include <set>
 
 #include "harness/base/colours.h"
 #include "harness/base/format.h"
@@ -50,6 +51,38 @@ std::vector<EffectPattern> EffectPatternsOf(const std::map<std::string, std::str
   return patterns;
 }
 
+/// Many loggers write each line to the console and to a file. Only one copy is an effect.
+class Echoes {
+ public:
+  bool IsEcho(const Event& event, bool in_output) {
+    // A killed child may leave a line in one log only. Counting would then take the acquires from
+    // one log and the releases from the other, in any order. So a lock keeps to its first log.
+    if (event.f == "acquire" || event.f == "release") {
+      FirstLog& first = first_logs_.try_emplace(PlainText(event.key), in_output).first->second;
+      if (first.is_output == in_output) {
+        first.functions.insert(event.f);
+      } else if (first.functions.contains(event.f)) {
+        return true;
+      }
+    }
+    const std::string effect = DumpJson(Json::array({event.f, event.key, event.value}));
+    const int step = in_output ? 1 : -1;
+    const int lead = lead_of_output_[effect] += step;
+    if (lead == 0) lead_of_output_.erase(effect);
+    return lead * step <= 0;
+  }
+
+ private:
+  struct FirstLog {
+    bool is_output;
+    std::set<std::string> functions = {};  // that it has shown
+  };
+
+  std::map<std::string, FirstLog> first_logs_;  // by lock
+  /// For each effect, how much more often the output has shown it than the other logs.
+  std::map<std::string, int> lead_of_output_;
+};
+
 class Effects : public RunPart, public std::enable_shared_from_this<Effects> {
  public:
   Effects(const TestSetup& setup, const std::map<std::string, std::string>& effects)
@@ -65,6 +98,7 @@ class Effects : public RunPart, public std::enable_shared_from_this<Effects> {
     Read(watched->second, /*ended=*/true);
     Look();
     watched->second.holders.clear();  // They have died with the program.
+    watched->second.echoes = {};      // It may have died between the two copies of a line.
   }
 
   asio::awaitable<void> BeforeClients() override {
@@ -115,8 +149,7 @@ class Effects : public RunPart, public std::enable_shared_from_this<Effects> {
     Node* node;
     ServerLogs logs = {};
     std::string output = {};  // the name of that log
-    /// For each effect, how much more often the output has shown it than the other logs.
-    std::map<std::string, int> lead_of_output = {};
+    Echoes echoes = {};
     std::vector<int32_t> idle = {};                            // processes
     std::map<std::string, std::vector<int32_t>> holders = {};  // by key, the latest one last
   };
@@ -157,19 +190,10 @@ class Effects : public RunPart, public std::enable_shared_from_this<Effects> {
         event.node = watched.node->name();
         if (one.key > 0) event.key = WithAliases(std::string(groups[one.key]));
         if (one.value > 0) event.value = NumberOrText(std::string(groups[one.value]));
-        if (IsEcho(watched, line, event)) continue;
+        if (watched.echoes.IsEcho(event, line.file == watched.output)) continue;
         batch_.push_back({&watched, std::move(event)});
       }
     });
-  }
-
-  /// Many loggers write each line to the console and to a file.
-  static bool IsEcho(Watched& watched, const ServerLogLine& line, const Event& event) {
-    const std::string effect = DumpJson(Json::array({event.f, event.key, event.value}));
-    const int step = line.file == watched.output ? 1 : -1;
-    const int lead = watched.lead_of_output[effect] += step;
-    if (lead == 0) watched.lead_of_output.erase(effect);
-    return lead * step <= 0;
   }
 
   static Json NumberOrText(const std::string& text) {

@@ -124,6 +124,33 @@ class Locks(Stack):
                          "--nemesis-interval", "500ms", "--time-limit", "6s")
         self.assertRegex(said, r"\d+ times a lock was held, never by two at once")
 
+    def test_a_line_that_is_missing_in_the_second_log_invents_no_overlap(self) -> None:
+        # The file lacks the first "enter", and from then on it is ahead of the console.
+        loop = """echo enter a; sleep 0.2; echo leave a | tee -a "$1"; sleep 0.2; flock -u 9
+            while sleep 0.1; flock 9; do
+              printf 'enter a\\nleave a\\n' >> "$1"; sleep 0.1
+              printf 'enter a\\nleave a\\n'; flock -u 9
+            done"""
+        stack = self.holders()
+        stack["roles"]["holder"] = {"nodes": 2, "start": [
+            "sh", "-c", f'exec 9> "$LOCK"; sleep 1; flock 9; {loop}', "-", "{logs}/app.log"]}
+        said = self.says(0, stack, "--nemesis", "none", "--time-limit", "5s")
+        self.assertRegex(said, r"\d+ times a lock was held, never by two at once")
+
+    def test_a_lock_that_is_stuck_is_found_although_another_one_goes_on(self) -> None:
+        loop = """test -e "$LOCK" && stuck=1; touch "$LOCK"
+            while sleep 0.05; do
+              echo enter own; echo leave own
+              test $stuck || { echo enter report; echo leave report; }
+            done"""
+        stack = self.holders()
+        stack["roles"]["holder"] = {"start": ["sh", "-c", loop]}
+        steps = [{"after": {"ok": 40}, "f": "start-kill", "value": {"nodes": ["n1"]}},
+                 {"after": {"ms": 100}, "f": "stop-kill"}]
+        said = self.says(1, stack, "--schedule", self.write("kill.json", {"faults": steps}),
+                         "--time-limit", "8s", "--recovery-time", "6s")
+        self.assertIn("Nobody took the lock report again after the kill of n1", said)
+
     def test_two_holders_are_named_by_their_nodes(self):
         said = self.says(1, self.holders("no-lock"), "--nemesis", "none", "--time-limit", "2s")
         self.assertRegex(said, r"two holders at once.* n\d \(holder\) held it")
