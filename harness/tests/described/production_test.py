@@ -209,6 +209,24 @@ class Blame(Production):
         said = self.says(0, stack, *LIGHT, "--nemesis", "none", "--ops", 10)
         self.assertIn("a store has shown a known bug that lost no work", said)
 
+    def test_late_requests_of_a_killed_program_do_not_spoil_the_audit(self) -> None:
+        # The kernel sends these writes slowly, and goes on after the program's end.
+        self.write("late.py", """\
+            import socket
+            SO_MAX_PACING_RATE = 47
+            link = socket.socket()
+            link.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, 100)
+            link.setsockopt(socket.SOL_SOCKET, SO_MAX_PACING_RATE, 10_000)
+            link.connect(("redis", 6379))
+            link.sendall(b"CLIENT REPLY OFF\\r\\n")
+            while True:
+                link.sendall(b"INCR late\\r\\n" * 1000)
+            """)
+        stack = self.queue("")
+        stack["roles"]["late"] = {"start": ["python3", "-S", "{dir}/late.py"]}
+        said = self.says(0, stack, *LIGHT, "--nemesis", "none", "--ops", 5)
+        self.assertIn("after a clean restart", said)
+
     def test_a_check_may_ask_the_store_behind_the_service(self):
         stack = {"name": "pay", "serves": "web", "ports": {"port": 8000},
                  "roles": {"redis": {"target": "redis"}, "web": {"start": self.service()["start"]}}}

@@ -21,6 +21,7 @@ STOPS = {"store": "crash-store", "outage": "store-outage", "cut": "cut-link",
          "pause": "pause-instance", "kill": "crash-instance", "sigterm": "deploy",
          "child": "crash-child"}
 SINS = {("jobs", "loses"): "never-ran", ("jobs", "repeats"): "ran-twice",
+        ("jobs", "forgets"): "never-ran",
         ("lock", "overlaps"): "two-holders", ("leader", "overlaps"): "two-holders",
         ("service", "loses"): "lost"}
 LINE = {"url": "tcp://{ip}:7000", "send": "add {value}", "expect": "^ok$"}
@@ -36,7 +37,7 @@ def write_stack(folder, kind, sin, who, habit):
     for job in range(900_001, 900_010) if habit == "old-jobs" else []:
         (folder / f"shared/jobs/{job}").touch()
     store = {"name": "db", "nodes": 1, "ports": {"port": 7000}, "start": start("store"),
-             "ready": "tcp://{ip}:{port}", "environment": shared}
+             "ready": "tcp://{ip}:{port}", "environment": shared | {"SIN": sin}}
     variables = shared | {"KIND": kind, "SIN": sin, "WHO": who, "HABIT": habit, "NODE": "{node}",
                           "LOGS": "{logs}", "STORE": "{db.host}"}
     stack = {"name": kind, "lease": "500ms", "ports": {"port": 7000},
@@ -120,6 +121,15 @@ class Some(Saboteur):
                  for sin, who in [("store", "n2 n3"), ("store", "n3"), ("", "")]]
         self.expect_right(cases, lambda case: ways[case[3]])
         self.assertGreaterEqual(self.struck, 2)
+
+    def test_a_crash_waits_for_a_worker_that_starts_and_for_a_job_in_the_store(self) -> None:
+        sequences = {"loses": "crash-instance", "forgets": "crash-store"}
+        self.expect_right([("jobs", "loses", "", "slow-start"), ("jobs", "forgets", "", "")],
+                          lambda case: ["--sequences", sequences[case[1]]])
+
+    def test_roles_that_exchange_no_packets_pass_without_a_partition(self) -> None:
+        self.expect_right([("jobs", "", "", "no-packets")],
+                          lambda case: ["--sequences", "cut-link,crash-before-commit"])
 
     def test_two_living_leaders_are_found(self):
         self.expect_right([("leader", "overlaps", "", "")],

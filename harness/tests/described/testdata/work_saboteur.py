@@ -2,7 +2,8 @@
 
 KIND   jobs, lock, leader or service
 HABIT  something harmless
-SIN    loses, repeats, overlaps, or the fault after which the nodes in WHO stop until a restart
+SIN    loses, repeats, overlaps, forgets (the store), or the fault after which the nodes in WHO
+       stop until a restart
 """
 import fcntl
 import json
@@ -18,7 +19,7 @@ ROLE, IP = sys.argv[1:]
 KIND, HABIT, SIN, WHO, NODE = (os.environ.get(name, "")
                                for name in ("KIND", "HABIT", "SIN", "WHO", "NODE"))
 SHARED = Path(os.environ["SHARED"])
-done, stopped, refused_since = 0, False, None
+done, stopped, refused_since, fetched = 0, False, None, None
 
 
 def locked(name, flags=0):
@@ -106,11 +107,15 @@ def say(text):
 
 
 def run_job():
+    global fetched
     job = ask("take")
+    if SIN == "loses":
+        # It always has one acknowledged job in hand, so a kill loses one however late it comes.
+        if job not in (None, "ok"):
+            ask("finish", job)
+        job, fetched = fetched, job
     if job in (None, "ok"):
         return
-    if SIN == "loses":
-        ask("finish", job)
     time.sleep(0.1 if SIN in ("loses", "repeats") else 0.02)
     if HABIT == "late-line":
         ask("finish", job)
@@ -160,6 +165,8 @@ def end(*_):
 
 (SHARED / "jobs").mkdir(parents=True, exist_ok=True)
 if ROLE == "store":
+    for forgotten in (SHARED / "jobs").iterdir() if SIN == "forgets" else []:
+        forgotten.unlink(missing_ok=True)
     serve(store)
 if HABIT == "slow-start":
     time.sleep(2)
