@@ -163,7 +163,7 @@ class Locks(Stack):
         run = ["--workload", "lock", "--nemesis", "none", "--concurrency", 3, "--seed", 1,
                "--rate", 30, "--time-limit", "6s", "--recovery-time", 0]
         self.assertIn("two-holders", self.says(1, store, *run))
-        self.assertIn("within a lease of 0.1", self.says(0, store | {"lease": "100ms"}, *run))
+        self.assertIn("within a lease of 100 ms", self.says(0, store | {"lease": "100ms"}, *run))
 
 
 class Services(Stack):
