@@ -29,6 +29,7 @@
 #include "harness/verdict/guess/doubt_guess.h"
 #include "harness/verdict/guess/guess_model.h"
 #include "harness/verdict/guess/read_independent.h"
+#include "harness/verdict/job_story.h"
 #include "harness/verdict/judge_directory.h"
 #include "harness/verdict/keys_on_disks.h"
 #include "harness/verdict/needs.h"
@@ -379,6 +380,7 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
     AddNeeds(run, judges, &judgement.results);
     QuoteNewLogLines(run, &judgement.results);
     AddStoriesOfWrites(run.history, disks, &judgement.results);
+    AddStoriesOfJobs(run.history, &judgement.results);
     AddReachOfTransactions(run.history, &judgement.results);
     if (IsRunOnBucket(run)) TellInS3Requests(run.history, run.test->options, &judgement.results);
     std::ifstream samples(run.directory / kResourcesFile);

@@ -90,6 +90,8 @@ std::string StoryOfWrite(const History& history, const Json& detail,
     });
     if (own != steps.end() && !one.state.empty()) {
       (*own)["damage"] = one.damage;
+    } else if (At(detail, "story").contains("whole")) {
+      continue;  // It has chosen its faults, and others would look like causes too.
     } else if (!named.empty() && !one.nodes.empty() && std::ranges::none_of(one.nodes, is_named)) {
       if (one.time < begin) elsewhere.push_back(one.time);
     } else if (one.state.empty() || one.time < sent) {
