@@ -127,8 +127,12 @@ std::string FiguresOfRun(const ReportInput& input) {
       std::ranges::count(StormSteps(input.history), StormStep::kRound, &StormStep::kind);
   if (rounds > 1) html += Figure(Grouped(rounds), "rounds of a storm");
   const RunFigures figures = FiguresOf(input.results);
-  if (!faults.empty() && !figures.served_share.empty())
-    html += Figure(Percent(figures.served_share[0]), "availability");
+  if (!faults.empty() && !figures.served_share.empty()) {
+    const double share = figures.served_share[0];
+    const double asked = input.results.DataOf("availability").value("asked-ms", 0.0);
+    html += Figure(Percent(share), "availability, the share of the time with answers");
+    if (share < 1) html += Figure(ShortTime((1 - share) * asked), "of downtime in all");
+  }
   return Format("<div class=\"figures\">{}</div>", html);
 }
 

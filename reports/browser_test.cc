@@ -192,12 +192,61 @@ const probe = async () => {
 probe();
 </script>)";
 
+/// Follows a link to an anomaly, walks between the lanes, searches past a filter, and goes back.
+constexpr char kPlaceProbe[] = R"(<script>
+const probe = async () => {
+  const root = document.documentElement, frame = () => new Promise(done => setTimeout(done, 200));
+  while (!root.dataset.ready && !root.dataset.error) await frame();
+  addEventListener('error', event => { root.dataset.error = event.message; });
+  const one = selector => document.querySelector(selector);
+  const press = key => one('#timeline-canvas').dispatchEvent(new KeyboardEvent('keydown', {key}));
+  const selected = () => one('#details dd').textContent;
+  const find = text => {
+    one('#search-text').value = text;
+    one('#search').requestSubmit();
+  };
+  const entries = history.length, wrong = new Set();
+  for (let step = 0; step < 3; ++step) {
+    one('[data-timeline="next-anomaly"]').click();
+    wrong.add(/is the wrong result of stale-read/.test(one('#details p').textContent));
+  }
+  root.dataset.wrong = wrong.has(true);
+  press('Home');
+  let moved = 0, undone = 0;
+  for (let event = 1000; event < 1040; ++event) {
+    find(String(event));
+    press('Home');
+    const before = selected();
+    press('ArrowDown');
+    if (selected() === before) continue;
+    press('ArrowUp');
+    ++moved;
+    undone += selected() === before;
+  }
+  root.dataset.undone = moved > 0 && undone === moved;
+  find('key k3');
+  const keys = new Set();
+  for (let event = 2000; event < 2010; ++event) {
+    find(String(event));
+    keys.add(one('#key-filter').hidden);
+  }
+  root.dataset.unfiltered = keys.has(true);
+  one('#first [data-time]').click();
+  root.dataset.back = history.length === entries + 1;
+  const option = [...document.querySelectorAll('.next code span')]
+      .find(word => word.textContent === '--on-failure');
+  root.dataset.unbroken = option.getClientRects().length === 1;
+};
+probe();
+</script>)";
+
 /// Looks for pictures and tables that a phone cuts off.
 constexpr char kWholeProbe[] = R"(<script>
 for (const fold of document.querySelectorAll('details')) fold.open = true;
 const boxes = [...document.querySelectorAll('.cycle, #faults .scroll')];
 document.documentElement.dataset.whole =
-    boxes.length > 1 && boxes.every(box => box.scrollWidth <= box.clientWidth + 1);
+    boxes.length > 1 && boxes.every(box => box.scrollWidth <= box.clientWidth + 1 &&
+                                           box.scrollHeight <= box.clientHeight + 1);
 </script>)";
 
 constexpr char kNoteProbe[] = R"(<script>
@@ -332,6 +381,13 @@ TEST_F(Browser, AJumpTakesTheFocusAndTheSelectionAlongAndZoomKeepsIt) {
                               R"(data-selected="true" data-unfiltered="true" data-counted="true" )"
                               R"(data-kept="true" data-opened="true" data-searched="true" )"
                               R"(data-restored="false")"));
+}
+
+TEST_F(Browser, TheControlsLeadToTheWrongOperationAndKeepTheReadersPlace) {
+  const std::string root = Load({.operations = 5000, .verdict = "invalid"}, kPlaceProbe);
+  EXPECT_THAT(root, Not(HasSubstr("data-error")));
+  EXPECT_THAT(root, HasSubstr(R"(data-wrong="true" data-undone="true" data-unfiltered="true" )"
+                              R"(data-back="true" data-unbroken="true")"));
 }
 
 TEST_F(Browser, APhoneShowsCyclesAndTheTableOfFaultsWhole) {

@@ -8,6 +8,7 @@
 #include "reports/frame.h"
 #include "reports/html.h"
 #include "reports/run_summary.h"
+#include "reports/timeline/violation.h"
 
 namespace cleave {
 namespace {
@@ -81,6 +82,20 @@ std::string BannerOfCrashes(const ReportInput& input, const RunSummary& summary)
   return html + "</div>";
 }
 
+std::string CommandsOfCrashes(const ReportInput& input) {
+  const std::vector<std::string>& command = input.test->options.command;
+  std::string html;
+  if (!AnomaliesOf(input.results).empty() && !input.run_directory.empty()) {
+    const auto next =
+        NextCommands(command.empty() ? "cleave" : command[0], ShortPath(input.run_directory));
+    html =
+        Format("<h3>Check the failed states again</h3><div class=\"command\"><pre>{}</pre></div>",
+               Escape(next.front().second));
+  }
+  return Format("{}<h3>Run the whole test again</h3><div class=\"command\"><pre>{}</pre></div>",
+                html, Escape(CommandLine(command)));
+}
+
 }  // namespace
 
 std::string PageOfCrashes(const ReportInput& input) {
@@ -109,10 +124,9 @@ std::string PageOfCrashes(const ReportInput& input) {
     frame.body += CrashSection("undecided", "The state without an answer", StoryOfCrash(state));
   }
   frame.navigation += "<a href=\"#run\">What was tested</a>";
-  frame.body += CrashSection("run", "What was tested",
-                             Format("{}<div class=\"command\"><pre>{}</pre></div>",
-                                    CrashParagraph("why", Format("Tested: {}.", summary.tested)),
-                                    Escape(CommandLine(input.test->options.command))));
+  frame.body += CrashSection(
+      "run", "What was tested",
+      CrashParagraph("why", Format("Tested: {}.", summary.tested)) + CommandsOfCrashes(input));
   frame.footer =
       "Written by Cleave from the run directory. <code>cleave report RUN</code> writes it again.";
   return RenderFrame(frame);

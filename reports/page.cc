@@ -12,6 +12,7 @@
 #include "reports/operation_data.h"
 #include "reports/registry.h"
 #include "reports/report.h"
+#include "reports/sections/evidence.h"
 #include "reports/selection.h"
 #include "reports/timeline/timeline_data.h"
 
@@ -45,7 +46,9 @@ Json FaultsForPage(const ReportInput& input, const Clock& clock, size_t most) {
 Json AnomaliesForPage(const ReportInput& input) {
   Json anomalies = Json::array();
   for (const auto& [check, anomaly] : AnomaliesOf(input.results)) {
-    anomalies.push_back({{"name", anomaly->name}, {"operations", anomaly->operations}});
+    anomalies.push_back({{"name", anomaly->name},
+                         {"operations", anomaly->operations},
+                         {"wrong", WrongOperations(input.history, check->checker, *anomaly)}});
   }
   return anomalies;
 }

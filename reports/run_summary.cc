@@ -68,10 +68,14 @@ std::string LoadOfRun(const ReportInput& input) {
   }
   if (others > 0) parts.push_back(CountOf(others, "other fault"));
   const CheckResult* const judge = input.results.JudgeOfData();
+  const auto operations = input.history.operations();  // The final reads meet no fault.
+  const size_t before_end =
+      std::ranges::lower_bound(operations, FinalPhase(input.history), {}, &Operation::call) -
+      operations.begin();
   const std::string work = judge != nullptr && judge->data.contains("exchanges")
                                ? Format("About {} with the store",
                                         CountOf(CountAt(judge->data, "exchanges"), "exchange"))
-                               : CountOf(input.history.operations().size(), "operation");
+                               : CountOf(before_end, "operation");
   const std::string load =
       Format("{} met {}.", work, parts.empty() ? "no fault" : JoinWithAnd(parts));
   const RunEffort effort = input.results.effort.value_or(RunEffort());

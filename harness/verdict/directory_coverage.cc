@@ -55,7 +55,11 @@ std::string CoverageOfDirectory(const DirectoryRecord& record, const TestOptions
   if (record.planned_writes > 0) {
     failed.push_back(ShareOfAll(record.failed_writes, record.planned_writes, "chosen write"));
   }
-  if (!failed.empty()) parts.push_back(Format("It failed {}.", JoinWithAnd(failed)));
+  if (!failed.empty()) {
+    const bool early = !record.complete && record.failed_syncs + record.failed_writes == 0;
+    parts.push_back(early ? "The test ended before Cleave had made any call fail."
+                          : Format("It failed {}.", JoinWithAnd(failed)));
+  }
   if (record.recoveries > 0)
     then.push_back(Format("{} of recovery", CountOf(record.recoveries, "kind")));
   if (record.kills > 0) then.push_back(Format("{} after a kill", CountOf(record.kills, "restart")));

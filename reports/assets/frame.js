@@ -21,7 +21,13 @@ themeButton.addEventListener('click', () => {
   withStorage(storage => storage.setItem('cleave-theme', dataset.theme));
 });
 
+// A browser would break a line after the dashes of an option.
+const keepWordsWhole = source => source.replaceChildren(...source.textContent.split(/(\s+)/).map(
+    (text, place) => place % 2 ? text : Object.assign(document.createElement('span'), {textContent: text})));
+
 for (const source of document.querySelectorAll('.command pre, .next code')) {
+  keepWordsWhole(source);
+  source.addEventListener('change', () => keepWordsWhole(source));
   const button = document.createElement('button');
   Object.assign(button, {type: 'button', className: 'button copy', textContent: 'Copy'});
   source.after(button);
@@ -77,19 +83,26 @@ showAccused();
 const testFilter = document.getElementById('filter');
 if (testFilter instanceof HTMLInputElement) {
   testFilter.hidden = false;
+  // Some pages write "stale read", and others "stale-read".
+  const plain = text => text.toLowerCase().replaceAll('-', ' ');
   const items = [...document.querySelectorAll(
       ':is(#changes, #tests, #grid) tbody tr, .failing, .test-charts, #findings article, .promise')].map(item => {
-    const anomaly = item.closest('article')?.querySelector('h3')?.textContent ?? '';
-    // A cell of the grid has only a sign for its result.
+    const article = item.closest('article'), anomaly = article?.querySelector('h3')?.textContent ?? '';
+    // A cell of the grid has only a sign for its result, and a failure has only its colour.
     const results = [['.valid', 'passed'], ['.invalid', 'failed']]
         .filter(([style]) => item.closest('#grid') && item.querySelector(style)).map(([, word]) => word);
-    return {item, text: `${anomaly} ${item.textContent} ${results.join(' ')}`.toLowerCase()};
+    if (article?.matches('.status-failed')) results.push('failed invalid');
+    return {item, text: plain(`${anomaly} ${item.textContent} ${results.join(' ')}`)};
   });
+  const count = Object.assign(document.createElement('p'), {id: 'filtered', className: 'quiet', role: 'status'});
+  testFilter.after(count);
   testFilter.addEventListener('input', () => {
-    const words = testFilter.value.toLowerCase().split(' ').filter(word => word);
+    const words = plain(testFilter.value).split(' ').filter(word => word);
     for (const {item, text} of items) {
       item.toggleAttribute('hidden', !words.every(word => text.includes(word)));
     }
+    const hidden = items.filter(({item}) => item.hidden).length;
+    count.textContent = hidden > 0 ? `The filter hides ${hidden} of ${items.length} entries.` : '';
     // A match must not stay in a folded part, and a part without a match says nothing.
     for (const part of document.querySelectorAll('.part, .night article')) {
       const match = part.querySelector(':is(tbody tr, .failing, .test-charts):not([hidden])');

@@ -7,7 +7,8 @@ const loadSelection = column => {
   run.index = Uint32Array.from(column('index'));
   run.gaps = column('gaps');
   for (const anomaly of page.anomalies) {
-    anomaly.operations = anomaly.operations.map(placeInPage).filter(i => i >= 0);
+    for (const list of ['operations', 'wrong'])
+      anomaly[list] = anomaly[list].map(placeInPage).filter(i => i >= 0);
   }
   // A cell has the columns of an operation, and a weight. So the charts draw both alike.
   const [width, buckets, perDecade] = column('histogram'), cells = column('latency-cell');

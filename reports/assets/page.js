@@ -20,10 +20,15 @@ const neighbour = (i, by) => {
   const lane = timeline.lanes[timeline.lane[i]], place = placeAt(lane, run.call[i]) + by;
   return place >= 0 && place < lane.used ? lane.operations[place] : i;
 };
+// Steps up and down keep the time at which they began, so that they undo each other.
 const otherLane = (i, by) => {
+  const time = timeline.column?.reached === i ? timeline.column.time : run.call[i];
   for (let row = timeline.lane[i] + by; row >= 0 && row < timeline.laneCount; row += by) {
-    const lane = timeline.lanes[row];
-    if (lane.used > 0) return lane.operations[Math.max(placeAt(lane, run.call[i] + 1) - 1, 0)];
+    const lane = timeline.lanes[row], [first, end] = placesInView(lane);
+    if (first >= end) continue;
+    const reached = lane.operations[Math.min(Math.max(placeAt(lane, time + 1) - 1, first), end - 1)];
+    timeline.column = {time, reached};
+    return reached;
   }
   return i;
 };
@@ -140,8 +145,8 @@ const setKeyFilter = key => {
   redraw();
 };
 
-// Searches for "120" or "event 120", "process 3" or "p3", or "key x". Starts after the selected operation and
-// wraps around at the end.
+// Searches for "120" or "event 120", "process 3" or "p3", "key x" or "job 15". Starts after the selected operation
+// and wraps around at the end.
 const search = text => {
   const where = run.index ? ' in this page. The history file has the operations that were left out.' : '.';
   const process = /^p(?:rocess)?\s*(-?\d+)$/i.exec(text), event = /^(?:e(?:vent)?\s*)?(\d[\d,]*)$/i.exec(text);
@@ -157,6 +162,14 @@ const search = text => {
   }
   let matches = null;
   if (process) matches = i => processOf(i) === process[1];
+  const job = /^job\s+(\S+)$/i.exec(text);
+  if (job) {
+    const columns = {enqueue: run.input, dequeue: run.output};
+    matches = i => {
+      const column = columns[page.functions[run.function[i]]];
+      return column !== undefined && run.text(column[i]) === job[1];
+    };
+  }
   if (key) {
     const name = key[1].replace(/^k(?:\u2026|\.\.\.)(\d+)$/, (_, digits) => 'k1200' + digits.padStart(6, '0'));
     const wanted = [name, JSON.stringify(name)], ids = new Set(run.key);
@@ -165,7 +178,7 @@ const search = text => {
     setKeyFilter(id);
     matches = i => run.key[i] === id;
   }
-  if (!matches) return 'Try an event number, "process 3", or "key x".';
+  if (!matches) return 'Try an event number, "process 3", "key x" or "job 15".';
   for (let step = 1; step <= run.count; ++step) {
     const i = (Math.max(timeline.selected, -1) + step) % run.count;
     if (matches(i)) return found(i);
@@ -173,6 +186,9 @@ const search = text => {
   return 'Nothing found' + where;
 };
 const found = i => {
+  // No filter may hide what the reader has asked for.
+  if (timeline.key !== run.key[i]) setKeyFilter(0);
+  if (!timeline.shown[run.outcome[i]]) document.querySelector(`[data-outcome="${outcomes[run.outcome[i]]}"]`).click();
   const span = run.end / page.operations * 60 * timeline.laneCount;
   if (view.to - view.from > span * 20) show(run.call[i] - span / 2, run.call[i] + span / 2);
   select(i, true);
@@ -202,6 +218,7 @@ const startControls = () => {
   for (const link of document.querySelectorAll('[data-anomaly], [data-operation], [data-time]')) {
     link.addEventListener('click', event => {
       event.preventDefault();  // the link's own address would replace the selected time
+      changeAddress('pushState', location.href);  // Back then returns to this link.
       timeline.canvas.focus({preventScroll: true});
       document.getElementById('timeline').scrollIntoView();
       const {anomaly, operation, time} = link.dataset;
@@ -231,6 +248,14 @@ const showMoment = time => {
   showTime(time);
 };
 
+// The state marks an address as the page's own. The browser remembers where the reader was then.
+const changeAddress = (method, address) => {
+  try {
+    history[method]('own', '', address);
+  } catch {  // A sandbox forbids it, and some browsers limit its rate.
+  }
+};
+
 // The address keeps the selected time and the search, so that a reader can share a moment.
 const writeAddress = () => {
   if (!document.documentElement.dataset.ready) return;
@@ -242,20 +267,18 @@ const writeAddress = () => {
           search
         }
   });
-  try {
-    history.replaceState(null, '', '#' + fields);
-  } catch {  // A sandbox forbids it, and some browsers limit its rate.
-  }
+  changeAddress('replaceState', '#' + fields);
 };
 
 const readAddress = () => {
   const fields = new URLSearchParams(location.hash.slice(1)), time = parseFloat(fields.get('time'));
   if (!timeline.canvas || !Number.isFinite(time)) return;
+  const returns = history.state !== null;
   const search = document.getElementById('log-search');
   search.value = fields.get('search') ?? '';
   search.dispatchEvent(new Event('input'));
   showTime(Math.min(Math.max(Math.round(time * (page.clock === 'time' ? 1e9 : 1)), 0), run.end));
-  document.getElementById('timeline').scrollIntoView({behavior: 'instant'});
+  if (!returns) document.getElementById('timeline').scrollIntoView({behavior: 'instant'});
 };
 
 // Shows the time from the faults before the first violation to that violation.
@@ -338,6 +361,7 @@ const followMovedRun = () => {
     // The whole path of the program was that of another checkout.
     const start = code.textContent.slice(0, at).replace(/^'?\/.*( \w+ )$/, 'cleave$1');
     code.textContent = start + quoted + code.textContent.slice(at + written.length);
+    code.dispatchEvent(new Event('change'));  // see frame.js
   }
 };
 

@@ -295,11 +295,10 @@ const drawTimeline = () => {
     }
   });
   drawGaps(context, laneLeft, width, shape.head, bottom - shape.head);
-  if (timeline.anomaly >= 0) {
-    for (const i of page.anomalies[timeline.anomaly].operations) outline(context, i, width, shape, palette.warn);
-  }
   if (timeline.hovered >= 0) outline(context, timeline.hovered, width, shape, palette.quiet);
   if (timeline.selected >= 0) outline(context, timeline.selected, width, shape, palette.accent);
+  // These come last, so that a wrong operation stays red when it is selected.
+  for (const i of page.anomalies[timeline.anomaly]?.operations ?? []) outline(context, i, width, shape, palette.warn);
   context.restore();
   drawRounds(context, shape.head - 16, bottom, width);
   drawMoments(context, width, shape);
@@ -378,7 +377,7 @@ const select = (i, reveal) => {
     const rows = geometry().rows, row = timeline.lane[i];
     if (row < timeline.top || row >= timeline.top + rows) timeline.top = row - (rows >> 1);
     const span = view.to - view.from;
-    if (run.call[i] < view.from || run.call[i] > view.to) show(run.call[i] - span / 2, run.call[i] + span / 2);
+    if (endOf(i) < view.from || run.call[i] > view.to) show(run.call[i] - span / 2, run.call[i] + span / 2);
   }
   redraw();
 };
@@ -402,7 +401,7 @@ const showAnomaly = (number, operation) => {
   if (anomaly.operations.length === 0) return redraw();
   if (anomaly.operations.some(i => run.key[i] !== timeline.key)) setKeyFilter(0);
   zoomTo(anomaly.operations);
-  select(operation ?? anomaly.operations[0], true);
+  select(operation ?? anomaly.wrong.at(-1) ?? anomaly.operations[0], true);
 };
 
 // Shows the details of an operation. They consist of text nodes, so text from clients and servers is never
@@ -427,6 +426,12 @@ const showDetails = i => {
     add(pair, 'dt', name);
     add(pair, 'dd', text);
   };
+  const cited = page.anomalies.filter(anomaly => anomaly.operations.includes(i));
+  const wrong = cited.find(anomaly => anomaly.wrong.includes(i));
+  if (cited.length > 0) {
+    const words = wrong ? `the wrong result of ${wrong.name}` : `a part of the proof of ${cited[0].name}`;
+    add(head, 'span', ` is ${words}.`).className = wrong ? 'differs' : 'quiet';
+  }
   term('Event', grouped(run.position[i]) +
        (run.completion[i] ? ' to ' + grouped(run.position[i] + run.completion[i]) : ''));
   term('Process', processOf(i));

@@ -120,6 +120,16 @@ void SeparateSeeds(const std::vector<ComparedRun>& runs, Comparison* comparison)
   }
 }
 
+/// "0.31 s" looks shorter than "51 ms", so beside milliseconds it is "310 ms".
+void UseOneUnit(ComparedRow* row) {
+  const auto in_ms = [](const std::string& cell) { return cell.ends_with(" ms"); };
+  if (std::ranges::none_of(row->cells, in_ms)) return;
+  for (size_t i = 0; i < row->cells.size(); ++i) {
+    if (row->sizes[i] >= 0 && !in_ms(row->cells[i]))
+      row->cells[i] = Grouped(std::llround(row->sizes[i])) + " ms";
+  }
+}
+
 class Rows {
  public:
   explicit Rows(Comparison* comparison) : comparison_(*comparison) {}
@@ -136,16 +146,25 @@ class Rows {
     comparison_.rows.push_back(std::move(row));
   }
 
-  /// A row of numbers. `numbers` returns those of a column, and `choose` takes one of them.
+  /// A row of numbers. `numbers` returns those of a column, and `choose` takes one of them. Less is
+  /// better, unless `most_wins`.
   template <class Numbers>
   void Add(const std::string& label, const Numbers& numbers, double (*choose)(std::vector<double>),
-           std::string (*words)(double), bool bars = true) {
+           std::string (*words)(double), bool bars = true, bool most_wins = false) {
     ComparedRow row{label, {}, {}};
+    std::vector<double> costs;
     for (const ComparedColumn& column : comparison_.columns) {
       const std::vector<double> values = numbers(column.figures);
       const double value = values.empty() ? -1 : choose(values);
       row.cells.push_back(values.empty() ? "–" : words(value));
       if (bars) row.sizes.push_back(value);
+      costs.push_back(most_wins ? -value : value);
+    }
+    if (words == ShortTime) UseOneUnit(&row);
+    const size_t best = std::ranges::min_element(costs) - costs.begin();
+    if (costs.size() > 1 && !std::ranges::contains(row.cells, "–") &&
+        std::ranges::count(row.cells, row.cells[best]) == 1) {
+      row.best = best;
     }
     comparison_.rows.push_back(std::move(row));
   }
@@ -225,10 +244,11 @@ void AddRows(Comparison* comparison, bool brief) {
   rows.Add("strongest consistency that held", LevelWords);
   rows.Add("lost or wrong", WrongWords);
   rows.Add(
-      "availability", [](const RunFigures& f) { return f.served_share; }, MedianOf, Percent, false);
+      "availability", [](const RunFigures& f) { return f.served_share; }, MedianOf, Percent, false,
+      true);
   rows.Add(
       "throughput (ops/s)", [](const RunFigures& f) { return f.answers_per_second; }, MedianOf,
-      Rounded);
+      Rounded, true, true);
   if (failovers) AddFailoverRows(&rows);
   rows.Title("Without faults");
   rows.Add(

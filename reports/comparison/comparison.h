@@ -32,6 +32,7 @@ struct ComparedRow {
   std::string label;
   std::vector<std::string> cells;
   std::vector<double> sizes;  // what the cells say, as lengths of bars; empty for words, < 0: none
+  std::optional<size_t> best = {};  // the one column that did better than all others
 };
 
 struct Comparison {

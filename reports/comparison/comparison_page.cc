@@ -28,7 +28,8 @@ std::string TableRow(const ComparedRow& row, size_t columns) {
   std::string html = "<tr><th scope=\"row\">" + Escape(row.label) + "</th>";
   for (size_t i = 0; i < row.cells.size(); ++i) {
     const bool bar = i < row.sizes.size() && largest > 0;
-    html += "<td>" + (row.label == "verdict" ? VerdictBadge(row.cells[i]) : Escape(row.cells[i])) +
+    html += row.best == i ? "<td class=\"best\">" : "<td>";
+    html += (row.label == "verdict" ? VerdictBadge(row.cells[i]) : Escape(row.cells[i])) +
             (bar ? SizeBar(row.sizes[i] / largest) : "") + "</td>";
   }
   return html + "</tr>";
@@ -82,9 +83,13 @@ std::string ComparisonPage(const Comparison& comparison, const std::vector<Compa
       " runs side by side</p><h1>" + Escape(titles) + "</h1>" +
       (comparison.same.empty() ? "" : "<p>All: " + Escape(Join(comparison.same, " · ")) + "</p>") +
       notes + "</div><section id=\"held\"><h2>What held</h2>" + FigureTable(comparison) +
-      "<p class=\"quiet\">Downtime: no client got any answer. Recovery time: from the end of the "
-      "fault until every node had answered again. Bars compare "
-      "the columns of a row.</p></section><section id=\"runs\"><h2>The runs</h2>" +
+      "<p class=\"quiet\">Availability: the share of the time in which any client got answers. "
+      "Throughput: answers per second, which --rate caps. Downtime: the longest time around one "
+      "fault in which no client got any answer. Write downtime: the same for acknowledged writes. "
+      "Recovery time: from the end of the fault until every node had answered again. Latency: "
+      "from a call to its answer; one in a hundred is slower than p99. The best figure of a row is "
+      "bold, and bars compare its columns. One run may differ by chance.</p></section><section "
+      "id=\"runs\"><h2>The runs</h2>" +
       RunTable(comparison, runs) + "</section>";
   frame.footer = "Written by <code>cleave compare</code>.";
   return RenderFrame(frame);

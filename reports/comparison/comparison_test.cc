@@ -61,6 +61,23 @@ TEST(Comparison, TheTextIsATableWhoseColumnsAreAligned) {
   EXPECT_THAT(text, HasSubstr("\n  downtime, max                    0.81 s      0.81 s\n"));
 }
 
+TEST(Comparison, ARowHasOneUnitAndNamesTheColumnThatDidBetter) {
+  std::vector<ComparedRun> runs = {MakeRun("raft"), MakeRun("paxos")};
+  for (CheckResult& check : runs[1].results.results) {
+    if (check.checker != "availability") continue;
+    for (Json& fault : check.data["faults"]) fault["longest-gap-ms"] = 51;
+    check.data["answers"] = 1;
+  }
+  const Comparison comparison = Compare(runs);
+  const auto row = [&comparison](const std::string& label) {
+    return *std::ranges::find(comparison.rows, label, &ComparedRow::label);
+  };
+  EXPECT_THAT(row("downtime, max").cells, ElementsAre(testing::EndsWith(" ms"), "51 ms"));
+  EXPECT_EQ(row("downtime, max").best, 1u);
+  EXPECT_EQ(row("throughput (ops/s)").best, 0u);
+  EXPECT_EQ(row("availability").best, std::nullopt);
+}
+
 TEST(Comparison, ColumnsThatDoNotFitFollowBelow) {
   std::vector<ComparedRun> runs;
   for (const char* target : {"a", "b", "c", "d", "e", "f"}) {

@@ -23,15 +23,17 @@ std::string RenderCheckers(const ReportInput& input) {
   }
   std::vector<Row> rows;
   for (const CheckResult& check : results.results) {
-    rows.push_back({"<b>" + Escape(check.checker) + "</b>",
-                    IsOnlyAFigure(check) ? Span("quiet", "measured")
-                                         : VerdictBadge(check.ending() == CheckEnding::kDoesNotApply
-                                                            ? "skipped"
-                                                            : VerdictName(check.verdict)),
-                    WithCode(check.reason),
-                    check.anomaly_count == 0 ? "none" : Grouped(check.anomaly_count)});
+    rows.push_back(
+        {"<b>" + Escape(check.checker) + "</b>",
+         IsOnlyAFigure(check) ? Span("quiet", "measured")
+                              : VerdictBadge(check.ending() == CheckEnding::kDoesNotApply
+                                                 ? "skipped"
+                                                 : VerdictName(check.verdict)),
+         WithCode(check.reason),
+         Labelled("Anomalies", check.anomaly_count == 0 ? "none" : Grouped(check.anomaly_count))});
   }
-  return Table({"Checker", "Verdict", "Reason", "Anomalies"}, rows, "Verdicts of all checkers");
+  return AsCards(
+      Table({"Checker", "Verdict", "Reason", "Anomalies"}, rows, "Verdicts of all checkers"));
 }
 
 }  // namespace cleave

@@ -63,19 +63,6 @@ std::string OperationsTable(const History& history, const std::vector<uint32_t>&
          RowsNote(operations.size(), "the first ones. results.json has all");
 }
 
-/// A loss blames no operation in its sentence. Its proof ends with the look that missed the write.
-std::vector<uint32_t> WrongOperations(const History& history, const std::string& checker,
-                                      const Anomaly& anomaly) {
-  const Json& detail = anomaly.detail;
-  const std::vector<uint32_t>& cited = anomaly.operations;
-  const bool missed = CheckNamed(checker).Has(CheckInfo::kReadsBack) ||
-                      AnomalyNamed(anomaly.name).Has(AnomalyInfo::kLoss | AnomalyInfo::kStale);
-  // The search for an order knows best which operation is stuck.
-  if (!missed || cited.size() < 2 || detail.contains("accused") || detail.contains("partial"))
-    return BlamedOperations(history, detail);
-  return {cited.back()};
-}
-
 /// What the diagram says of the operations of an anomaly. Changes *operations to those that it
 /// draws.
 DiagramNotes NotesOn(const History& history, const std::string& checker, const Anomaly& anomaly,
@@ -219,6 +206,19 @@ std::string StoryOfAnomaly(const History& history, const Anomaly& anomaly,
 }
 
 }  // namespace
+
+/// A loss blames no operation in its sentence. Its proof ends with the look that missed the write.
+std::vector<uint32_t> WrongOperations(const History& history, const std::string& checker,
+                                      const Anomaly& anomaly) {
+  const Json& detail = anomaly.detail;
+  const std::vector<uint32_t>& cited = anomaly.operations;
+  const bool missed = CheckNamed(checker).Has(CheckInfo::kReadsBack) ||
+                      AnomalyNamed(anomaly.name).Has(AnomalyInfo::kLoss | AnomalyInfo::kStale);
+  // The search for an order knows best which operation is stuck.
+  if (!missed || cited.size() < 2 || detail.contains("accused") || detail.contains("partial"))
+    return BlamedOperations(history, detail);
+  return {cited.back()};
+}
 
 bool IsToldAsStory(const History& history, const std::string& checker, const Anomaly& anomaly) {
   const Json& detail = anomaly.detail;

@@ -17,6 +17,9 @@ std::string RenderAnomaly(const ReportInput& input, size_t number, const std::st
 std::string PictureOfAnomaly(const History& history, const std::string& checker,
                              const Anomaly& anomaly, const std::string& report = "",
                              const std::vector<StoryContext>& context = {});
+/// Those of its operations that a picture marks as wrong. A cycle has none.
+std::vector<uint32_t> WrongOperations(const History& history, const std::string& checker,
+                                      const Anomaly& anomaly);
 bool IsToldAsStory(const History& history, const std::string& checker, const Anomaly& anomaly);
 /// What the picture leaves out: the whole operations, the statements, and the longest orders.
 std::string ParticularsOfAnomaly(const History& history, const std::string& checker,

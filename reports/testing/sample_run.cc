@@ -315,6 +315,7 @@ Json MakeAnomalies(const SampleOptions& options, const History& history) {
     anomalies.push_back(anomaly);
   }
   AddDependencies(options, &anomalies[0]);
+  anomalies[1]["detail"]["accused"] = Json::array({anomalies[1]["operations"].back()["index"]});
   return anomalies;
 }
 

@@ -26,6 +26,12 @@ constexpr char kNightProbe[] = R"(<script>onload = () => {
       counts.push(all(':is(#tests, #grid) tbody tr').filter(row => row.checkVisibility()).length);
     }
     lines.push([frame.id, 'filtered', ...counts].join(' '));
+    filter.value = 'failed';
+    filter.dispatchEvent(new Event('input'));
+    lines.push([frame.id, 'failures hidden', all('.status-failed .failing[hidden]').length,
+      page.getElementById('filtered').textContent].join(' '));
+    filter.value = '';
+    filter.dispatchEvent(new Event('input'));
     fold.parentElement.open = true;
     for (const width of [1280, 360]) {
       frame.width = width;
@@ -164,6 +170,7 @@ TEST_F(NightBrowser, TenThousandResultsAndTheirTrendFitWideAndNarrowWindows) {
                     {"trend", TrendPage(std::vector<TrendNight>(30, TrendOf(small, "")))}},
                    1280, kNightProbe);
   EXPECT_THAT(seen, testing::HasSubstr("night filtered 1111 0 50"));
+  EXPECT_THAT(seen, testing::HasSubstr("night failures hidden 0 The filter hides"));
   EXPECT_THAT(seen, testing::HasSubstr("trend filtered 1 0 2"));
   for (const std::string width : {"1280", "360"}) {
     const std::string good = width + " overflow 0 styled true short true unfolds true dead 0";

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstring>
 
 #include "harness/base/format.h"
 #include "harness/base/words.h"
@@ -20,7 +21,7 @@ constexpr std::pair<const char*, const char*> kDimensionTitles[] = {
     {"fault", "Faults"},
     {"action", "Actions"},
     {"move-turn", "Strikes at moves"},
-    {"shape", "Shapes"},
+    {"shape", "Selectors of random faults"},
     {"order", "Kinds of run"},
     {"nemesis-overlap", "Overlap"},
     {"rhythm", "Rhythm"},
@@ -58,8 +59,12 @@ std::map<std::string, DimensionCoverage> CoverageOf(const TestDigest& test) {
       failures[item] += run->first.judgement.verdict == Verdict::kInvalid;
     }
   }
+  std::vector<std::pair<std::string, std::string>> items(space.begin(), space.end());
+  std::ranges::sort(items, [](const auto& one, const auto& other) {
+    return strverscmp(one.first.c_str(), other.first.c_str()) < 0;  // 5 comes before 10
+  });
   std::map<std::string, DimensionCoverage> dimensions;
-  for (const auto& [item, why_not] : space) {
+  for (const auto& [item, why_not] : items) {
     DimensionCoverage& dimension = dimensions[item.substr(0, item.find('='))];
     const std::string value = item.substr(item.find('=') + 1);
     if (failures[item] > 0) {

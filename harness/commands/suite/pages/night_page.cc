@@ -180,12 +180,11 @@ std::string AdviceHtml(const Night& night, const RunGroup& group, const TestDige
     unlinked.link.clear();
     html = Format("<p>{}{}</p>", WithCode(WordsOfBug(unlinked)), LinkIfAddress(bug->link));
   }
-  const std::string entry =
-      Format("<code>{}</code></p>", Escape(KnownText(night, *test.test, ids)));
-  if (IsSearch(night))
-    return Format("{}<p class=\"quiet\">To accept it: {}{}", html, entry, covers);
+  const std::string entry = Format("</p><div class=\"command\"><pre>{}</pre></div>",
+                                   Escape(KnownText(night, *test.test, ids)));
+  if (IsSearch(night)) return Format("{}<p class=\"quiet\">To accept it:{}{}", html, entry, covers);
   return html + Fold("To accept it",
-                     Format("<p>Add this to the suite's <code>known</code>: {}{}", entry, covers));
+                     Format("<p>Add this to the suite's <code>known</code>:{}{}", entry, covers));
 }
 
 std::string FailingTests(const Night& night, const RunGroup& group,

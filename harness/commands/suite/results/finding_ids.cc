@@ -5,6 +5,7 @@
 
 #include "harness/base/format.h"
 #include "harness/base/json_at.h"
+#include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/history/anomalies.h"
 #include "harness/history/verdict.h"
@@ -122,10 +123,9 @@ std::string WayAround(const NightRun& run, const SeenAnomaly& speaker) {
   if (context.requests) {
     return "`cleave shrink` finds the requests for --skip-requests, which hides nothing.";
   }
-  const bool calm = NamesOrNone(context.faults).empty();
-  const std::string workload = WorkloadOfRun(run);
-  const std::string what = !calm ? "FAULT" : workload.empty() ? "WORKLOAD" : workload;
-  return Format("In a search, --avoid {} hides nothing.", what);
+  const IdWords faults = NamesOrNone(context.faults);
+  const std::string what = faults.empty() ? WorkloadOfRun(run) : Join(faults, ",");
+  return what.empty() ? "" : Format("In a search, --avoid {} hides nothing.", what);
 }
 
 }  // namespace
@@ -161,7 +161,8 @@ std::string CoverWords(const NightRun& run, const SeenAnomaly& seen, const Fault
     text += Format(" in a scope that got {}", Join(name.requests, " and "));
   if (!name.faults.empty()) text += Format(" that follows {}", Join(name.faults, " and "));
   if (name.narrow) return Format("It covers {}.", text);
-  return Format("No narrower id exists: it covers {}. {}", text, WayAround(run, speaker));
+  return WithoutLastBlanks(
+      Format("No narrower id exists: it covers {}. {}", text, WayAround(run, speaker)));
 }
 
 bool NarrowIdAccepts(const std::string& id, const NightRun& run, const SeenAnomaly& seen) {
