@@ -91,8 +91,8 @@ def own_test(program: Path) -> None:
 
 
 def crashes(program: Path) -> None:
-    """The first run of docs/crashes.md."""
-    page = (HERE.parent / "crashes.md").read_text()
+    """The run of save.sh in docs/crashes.md."""
+    page = (HERE.parent / "crashes.md").read_text().split("## Is the new file really saved?")[1]
     for script in ("save.sh", "check.sh"):
         Path(script).write_text(page.split(f"$ cat {script}\n")[1].split("\n$ ")[0] + "\n")
     cleave(program, page.split("$ cleave ")[1].split("#")[0])

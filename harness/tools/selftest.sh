@@ -7,6 +7,7 @@ redis-sentinel:what watches over it
 postgresql-VERSION:a real database in the tests
 pgbouncer:a real pooler in the tests
 mariadb-server:a real database in the tests
+sqlite3:a real engine in the guide to crashes
 rsync:copies between the nodes of Galera
 openvswitch-common:a clustered database in the tests
 python3-psycopg2:audits PostgreSQL
