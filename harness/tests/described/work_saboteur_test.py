@@ -74,7 +74,7 @@ class Saboteur(Case):
         # A short patience would blame a right application on a busy machine.
         done = subprocess.run(
             [CLEAVE, "test", "app.json", "--rate", "20", "--concurrency", "2", "--no-audit",
-             "--nemesis-interval", "1s", "--recovery-time", "6s" if sin else "60s", *words],
+             "--nemesis-interval", "1s", "--recovery-time", "15s" if sin else "60s", *words],
             cwd=folder, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=600)
         said = " ".join((done.stdout + done.stderr).split())
         logs = [log.read_text() for log in folder.glob("store/latest/nodes/*/server.log")]
@@ -105,14 +105,17 @@ class Some(Saboteur):
                     ("lock", "store", "n2 n3", ""), ("service", "store", "n3", "")]
         right = [("jobs", "", "", "standby"), ("leader", "", "", "second-log"),
                  ("jobs", "", "", "old-jobs")]
+        # A single kill could meet only the standby of a leader, and that run would be vacuous.
         self.expect_right(stopping + right, lambda case: [
-            "--sequences", "pause-instance,store-outage,restart-container"])
+            "--sequences", "pause-instance,store-outage,"
+            + ("crash-instance" if case[0] == "leader" else "restart-container")])
         self.assertGreaterEqual(self.struck, 2)
 
     def test_random_faults_and_schedules_wait_for_the_work_too(self):
-        faults = [{"at": at, "f": f, "value": {"nodes": [role]}} for at, f, role in [
-            (2, "start-kill", "db"), (3, "stop-kill", "db"),
-            (5, "start-kill", "app"), (6, "stop-kill", "app")]]
+        # After a slow healing, a kill at a fixed time would come at once and count as a race.
+        faults = [{"after": {"ms": ms}, "f": f, "value": {"nodes": [role]}} for ms, f, role in [
+            (2000, "start-kill", "db"), (1000, "stop-kill", "db"),
+            (2000, "start-kill", "app"), (1000, "stop-kill", "app")]]
         schedule = self.folder / "schedule.json"
         schedule.write_text(json.dumps({"faults": faults}))
         ways = {"": ["--schedule", schedule, "--time-limit", "8s"],
