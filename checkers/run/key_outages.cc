@@ -146,7 +146,7 @@ class KeyOutageSearch {
   bool Healed(int64_t from, int64_t until) const { return HasTimeWithin(healings_, from, until); }
 
   std::unordered_map<ValueId, KeyProgress> keys_;  // only those with a failed request
-  std::vector<std::vector<int64_t>> served_by_;  // each node
+  std::vector<std::vector<int64_t>> served_by_;    // each node
   std::vector<int64_t> healings_;
   int64_t last_call_ = INT64_MIN;
 };

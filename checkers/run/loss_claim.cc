@@ -25,9 +25,9 @@ struct FinalObservation {
 
 /// What the final reads show of one missing write.
 struct ReplicasOfKey {
-  std::set<std::string> lacking;    // empty: the history names no nodes
+  std::set<std::string> lacking;          // empty: the history names no nodes
   std::optional<FinalObservation> other;  // the last read of a replica that showed something else
-  bool diverged = false;            // the audit has gone from that replica to one that lacks it
+  bool diverged = false;  // the audit has gone from that replica to one that lacks it
 };
 
 /// `observations` are the final reads of the key, in their order.
