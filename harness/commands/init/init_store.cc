@@ -292,7 +292,7 @@ class DraftRehearsals {
   void ChooseFirstOptions(Draft* draft,
                           const std::function<Comeback(const Draft&, bool)>& restart) {
     if (!layout_.once.empty()) return;
-    TrialBudget budget(commands_.yes);
+    TrialBudget budget(consent_);
     const auto trial = [&](const FirstOptions& once, bool without_first) {
       if (!once.empty() && !budget.AllowsMore()) return Comeback::kUntried;
       std::cout << "Starting it again, to try a restart"
@@ -400,6 +400,7 @@ class DraftRehearsals {
 
   const std::string name_, file_;
   const ReadmeCommands& commands_;
+  const std::optional<bool> consent_ = EarlyConsent(commands_.yes);
   const std::function<Plan(const std::string&)>& plan_of_;
   std::filesystem::path folder_;
   StoreLayout layout_;

@@ -2,6 +2,8 @@
 #include "harness/commands/init/trial_news.h"
 
 #include <re2/re2.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
 
 #include <array>
 #include <iostream>
@@ -42,15 +44,26 @@ void TellComeback(Comeback seen, std::vector<ResponseKind> kinds) {
   std::cout << ScreenOfResponses(std::move(kinds)) << std::flush;
 }
 
+std::optional<bool> EarlyConsent(bool yes) {
+  if (yes) return true;
+  const pid_t foreground = tcgetpgrp(STDIN_FILENO);
+  if (foreground > 0 && foreground != getpgrp()) return false;  // The input is for the shell.
+  return std::nullopt;
+}
+
 bool TrialBudget::AllowsMore() {
+  if (consent_ == true) return true;
   const auto spent = std::chrono::steady_clock::now() - began_;
   const auto each = spent / std::max(1, trials_);
-  if (agreed_ || spent + each < std::chrono::minutes(2)) return agreed_.value_or(true);
+  if (agreed_ || spent + each < limit_) return agreed_.value_or(true);
   std::cout << Wrapped(
                    Format("Cleave can try restarts without further options, at about {} each.\n",
                           Duration(std::chrono::nanoseconds(each).count())))
             << std::flush;
-  agreed_ = UserAgrees();
+  // The trials run outside the terminal's foreground group, where a read of the controlling
+  // terminal would stop the process for good.
+  ioctl(STDIN_FILENO, TIOCNOTTY);
+  agreed_ = consent_ != false && UserAgrees();
   if (!*agreed_) {
     std::cout << Wrapped(
         "It leaves these trials out. Give --yes for them, or move an option that only a first "

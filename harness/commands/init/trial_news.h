@@ -15,14 +15,22 @@ void TellProblem(const Rehearsal& seen);
 /// Also shows the responses that were no success.
 void TellComeback(Comeback seen, std::vector<ResponseKind> kinds);
 
-/// Asks the user once before a series of trials would pass two minutes.
+/// Whether trials may take minutes: true with --yes, false for a shell's job in the background, and
+/// nothing if the user must be asked. Call it before the process leaves the caller's group.
+std::optional<bool> EarlyConsent(bool yes);
+
+/// Asks the user once before a series of trials would pass the limit.
 class TrialBudget {
  public:
-  explicit TrialBudget(bool yes) : agreed_(yes ? std::optional(true) : std::nullopt) {}
+  explicit TrialBudget(std::optional<bool> consent,
+                       std::chrono::seconds limit = std::chrono::minutes(2))
+      : consent_(consent), limit_(limit) {}
   void CountTrial() { ++trials_; }
   bool AllowsMore();
 
  private:
+  const std::optional<bool> consent_;
+  const std::chrono::seconds limit_;
   const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
   std::optional<bool> agreed_;
   int trials_ = 0;
