@@ -44,6 +44,7 @@ std::vector<FaultSequence> ReadFaultSequences() {
     sequence.nodes = json.value("nodes", sequence.nodes);
     sequence.times = json.value("times", sequence.times);
     sequence.prefers = json.value("prefers", sequence.prefers);
+    sequence.needs = Alternatives(json.value("needs", ""));
     sequence.steps = json.at("steps");
   }
   return sequences;

@@ -45,6 +45,8 @@ struct FaultSequence {
   bool leaderless = false;  // for stores that promise eventual consistency, in place of the others
   bool by_name = false;     // no group of sequences has it, and a search gives it runs of its own
   On on = kAllNodes;
+  /// It shows its bug only if the workload calls one of these functions. Empty: under any workload.
+  std::vector<std::string> needs = {};
 };
 
 /// Stands for all usual sequences in --sequences.

@@ -32,6 +32,15 @@ const FaultSequence& SequenceNamed(const std::string& name) {
   return *std::ranges::find(FaultSequences(), name, &FaultSequence::name);
 }
 
+bool SuitsSequence(const SearchSpace& space, const std::string& workload,
+                   const FaultSequence& sequence) {
+  if (sequence.needs.empty()) return true;
+  TestRequest request = space.setup().request;
+  if (!space.Fixed("workload")) request.Add(TestOptionNamed("workload"), workload);
+  const std::vector<std::string> functions = space.setup().plan(request).workload.functions;
+  return std::ranges::find_first_of(functions, sequence.needs) != functions.end();
+}
+
 TestRequest OptionsOfStorm(const SearchSpace& space, const std::string& kind,
                            const std::vector<std::string>& companions) {
   TestRequest options;

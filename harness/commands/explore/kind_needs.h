@@ -14,6 +14,10 @@ bool NeedsOtherNodes(const std::string& word);
 /// The sequence must exist.
 const FaultSequence& SequenceNamed(const std::string& name);
 
+/// Whether the workload, as it runs on this target, calls what the sequence is about.
+bool SuitsSequence(const SearchSpace& space, const std::string& workload,
+                   const FaultSequence& sequence);
+
 /// What a run of kLeadersKind, kSnapshotsKind or kStrikesKind always has.
 TestRequest OptionsOfStorm(const SearchSpace& space, const std::string& kind,
                            const std::vector<std::string>& companions = {});

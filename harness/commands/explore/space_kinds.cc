@@ -50,6 +50,14 @@ void SearchSpace::AddOrders() {
   for (const FaultSequence& sequence : FaultSequences()) {
     if (sequence.leaderless != leaderless || sequence.by_name) continue;
     if (sequence.on != FaultSequence::kAllNodes) continue;
+    const auto suits = [&](const auto& one) { return SuitsSequence(*this, one.first, sequence); };
+    const Weighted workloads =
+        Fixed("workload") ? Weighted{{base_.options.workload, 1}} : Values("workload");
+    if (!sequence.needs.empty() && std::ranges::none_of(workloads, suits)) {
+      Add("sequence", sequence.name, 1,
+          Format("no workload calls {}", Join(sequence.needs, " or ")));
+      continue;
+    }
     Add("sequence", sequence.name, 1,
         !why_not.empty() || !FaultsFor(sequence, limits_).empty() ? why_not
         : limits_.nodes < sequence.nodes                          ? "it needs more nodes"

@@ -54,7 +54,8 @@ class Trial {
     const std::string variant = PickVariant();
     // A single node has no election to wait for.
     const double failover = nodes_ == "1" ? 0 : memory_.FailoverOf(variant) / PickTimeRate(variant);
-    const TrialFaults faults = ChooseTrialFaults({space_, turns_, random_, failover, seconds});
+    const TrialFaults faults =
+        ChooseTrialFaults({space_, turns_, random_, failover, seconds, ChosenWorkload()});
     options_ = options_.With(faults.options);
     const auto suits = [&](const std::string& nodes) { return MayHaveNodes(variant, nodes); };
     if (nodes_.empty()) nodes_ = PickOption("nodes", InDecimal(kind.nodes), faults, suits);

@@ -311,14 +311,20 @@ class FaultChooser {
 
   void AddWritten() {
     if (turns_.aim() == kAimAtLateSync) return AddPowerLossesOnSlowDisks();
-    const bool surveys = HasUntriedSequence(space_, turns_.tonight());
+    std::set<std::string> suited;
+    for (const auto& [name, weight] : space_.Values("sequence")) {
+      if (SuitsSequence(space_, trial_.workload, SequenceNamed(name))) suited.insert(name);
+    }
+    const bool surveys = !std::ranges::all_of(
+        suited, [this](const std::string& name) { return turns_.tonight().Tried(name); });
     size_t count = CountFor(kBeatsPerSequence, turns_.Length().sequences);
     // There are few, and each data type must meet all of them.
     if (OnlyConverges(space_.base().options.consistency)) {
       count = space_.Values("sequence").size();
     }
     const auto fits = [&](const std::string& one) {
-      return Agrees(SequenceNamed(one)) && !(surveys && turns_.tonight().Tried(one));
+      return suited.contains(one) && Agrees(SequenceNamed(one)) &&
+             !(surveys && turns_.tonight().Tried(one));
     };
     const auto cheap_first = [&](const std::string& one, double weight) {
       return surveys && (!SequenceNamed(one).prefers.empty() || IsAhead(one)) ? 0 : weight;

@@ -17,6 +17,7 @@ struct TrialSoFar {
   Random& random;
   double failover;  // seconds; 0: unknown
   double seconds;   // that the run should last
+  std::string workload;
 };
 
 TrialFaults ChooseTrialFaults(const TrialSoFar& trial);

@@ -89,6 +89,25 @@ TEST_F(Exploring, TheFaultsOfAStoreWithoutALeaderFollowFromItsPromise) {
   }
 }
 
+TEST_F(Exploring, ASequenceAboutDeletesIsOnlyForWorkloadsThatDelete) {
+  Json store = ParseJson(kFileOfInit);
+  store.update({{"leader", false}, {"promises", "eventual"}});
+  top_.Write("kv.json", DumpJson(store));
+  EXPECT_EQ(Search(top_ / "kv.json")->Describe().space.at("sequence=return-after-delete"),
+            "no workload calls delete or remove");
+  EXPECT_THAT(Trials(top_ / "kv.json", 20),
+              testing::AllOf(HasSubstr("both-sides-write"), Not(HasSubstr("return-after-delete"))));
+
+  const Json request = store["client"]["register"]["write"];
+  store["client"]["register"]["delete"] = store["client"]["register"]["read"];
+  store["client"]["counter"] = {{"add", request}, {"read", store["client"]["register"]["read"]}};
+  top_.Write("kv.json", DumpJson(store));
+  const std::string words = Trials(top_ / "kv.json", 80);
+  EXPECT_THAT(words, ContainsRegex("--workload register[^\n]*return-after-delete"));
+  EXPECT_THAT(words, ContainsRegex("--workload counter[^\n]*both-sides-write"));
+  EXPECT_THAT(words, Not(ContainsRegex("--workload counter[^\n]*return-after-delete")));
+}
+
 TEST_F(Exploring, OnlyASearchOfLogsBeginsWithTheLastReplica) {
   EXPECT_THAT(Trials("raft --workload log", 1), HasSubstr("last-replica"));
   EXPECT_THAT(Trials("raft", 10), testing::Not(HasSubstr("last-replica")));
