@@ -207,7 +207,13 @@ void ClassifyRun(const Expectation& expectation, NightRun* run) {
   for (SeenAnomaly& seen : run->first.anomalies) seen.ticket = TicketOf(seen, expectation, *run);
   run->known = EntriesNeeded(expectation, *run);
   ClassifyAttempt(expectation, run->first, run);
-  if (!run->alone || !OnlyStoodStill(*run)) return;
+  if (!OnlyStoodStill(*run)) return;
+  if (!run->alone) {
+    if (!WasHurried(*run)) return;
+    run->status = RunStatus::kUndecided;
+    run->sentence += " That was in faster time, and counts only if it repeats at the normal rate.";
+    return;
+  }
   char load[64];
   std::snprintf(load, sizeof load, " The load was up to %.1f per core.", run->first.load);
   run->sentence += load;
@@ -219,13 +225,13 @@ void ClassifyRun(const Expectation& expectation, NightRun* run) {
   const bool vacuous =
       again.status == RunStatus::kUndecided && again.causes[0] == VerdictName(Verdict::kVacuous);
   if (again.status > RunStatus::kKnown && !vacuous) {
-    run->sentence +=
-        Format(" Repeated alone, the run did not pass either ({}).", Join(again.causes));
+    run->sentence += Format(" Repeated {}, the run did not pass either ({}).",
+                            MannerOfRepetition(*run), Join(again.causes));
     return;
   }
   // It is no pass, because a real failure does not repeat every time either.
   run->status = RunStatus::kUndecided;
-  run->sentence += " Repeated alone, every node recovered.";
+  run->sentence += Format(" Repeated {}, every node recovered.", MannerOfRepetition(*run));
 }
 
 bool NeedsRepeatAlone(const NightRun& run) { return !run.alone && StoodStillOnBusyMachine(run); }

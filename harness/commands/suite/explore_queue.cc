@@ -7,6 +7,7 @@
 #include "harness/base/format.h"
 #include "harness/commands/suite/classify.h"
 #include "harness/commands/suite/results/findings.h"
+#include "harness/commands/suite/results/standstill.h"
 #include "reports/html.h"
 
 namespace cleave {
@@ -51,6 +52,18 @@ bool NeedsShrinking(const SearchFinding& finding, const NightRun& failed) {
 
 }  // namespace
 
+std::vector<std::string> AtNormalRate(std::vector<std::string> words) {
+  const auto option = std::ranges::find(words, kTimeRateOption);
+  if (words.end() - option < 2) return words;
+  const int rate = std::stoi(option[1]);
+  words.erase(option, option + 2);
+  for (const char* name : {"--time-limit", "--recovery-time", "--nemesis-interval"}) {
+    const auto time = std::ranges::find(words, name);
+    if (words.end() - time >= 2) time[1] = FormatDuration(rate * ParseDuration(time[1]));
+  }
+  return words;
+}
+
 ExploreQueue::ExploreQueue(const Suite& suite, size_t test, double most, const Night* earlier,
                            Night* night)
     : test_(suite.tests[test]), index_(test), night_(*night) {
@@ -75,7 +88,9 @@ ExploreQueue::ExploreQueue(const Suite& suite, size_t test, double most, const N
 bool ExploreQueue::Useless() const { return found_ || errors_ >= kMostErrorsInARow; }
 
 bool ExploreQueue::RepeatIsUrgent() const {
-  const auto waits = [this](size_t place) { return NeedsRepeatAlone(night_.runs[place]); };
+  const auto waits = [this](size_t place) {
+    return NeedsRepeatAlone(night_.runs[place]) && !WasHurried(night_.runs[place]);
+  };
   return (test_.first_only || !has_repeated_) && std::ranges::any_of(failures_, waits);
 }
 
@@ -113,6 +128,15 @@ std::optional<QueuedRun> ExploreQueue::Next(bool idle) {
       ++place;
       continue;
     }
+    if (NeedsRepeatAlone(run) && WasHurried(run)) {
+      // At the normal rate the store mostly waits, and may need many times as long.
+      QueuedRun slower{index_, run.seed, *place};
+      slower.slows_down = true;
+      slower.search_seconds = SecondsLeft() / 2;
+      place = failures_.erase(place);
+      if (slower.search_seconds >= run.first.seconds) return slower;
+      continue;
+    }
     std::optional<QueuedRun> next = Shrinking(*place);
     if (NeedsRepeatAlone(run)) next = QueuedRun{index_, run.seed, *place};
     if (next && !idle) return std::nullopt;
@@ -139,7 +163,7 @@ void ExploreQueue::SawStart(double seconds, bool ended) {
 void ExploreQueue::Finished(size_t place, bool repeated) {
   NightRun& run = night_.runs[place];
   run.explored.spent = spent_ + age_.seconds();
-  has_repeated_ |= run.alone.has_value();
+  has_repeated_ |= run.alone.has_value() && !WasHurried(run);
   if (!repeated) test_.search->Learn(&run);
   if (repeated) test_.search->LearnFromShrinking(run);
   errors_ = run.status == RunStatus::kError ? errors_ + 1 : 0;
@@ -153,7 +177,7 @@ void ExploreQueue::FollowUp(size_t place) {
   const Expectation& expectation = test_.expectation;
   found_ |=
       run.status == RunStatus::kPassed && !expectation.expect.empty() && expectation.at_least == 0;
-  if (run.status != RunStatus::kFailed) return;
+  if (run.status != RunStatus::kFailed && !NeedsRepeatAlone(run)) return;
   found_ |= test_.first_only && !NeedsRepeatAlone(run);
   if (run.explored.shrunk.is_null()) failures_.push_back(place);
 }

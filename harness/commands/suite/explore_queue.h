@@ -8,6 +8,9 @@
 
 namespace cleave {
 
+/// The options of a run in faster time, with the times that the store needs at the normal rate.
+std::vector<std::string> AtNormalRate(std::vector<std::string> words);
+
 class ExploreQueue {
  public:
   /// Goes on where the night's runs of this test have stopped, for `most` seconds at the most.

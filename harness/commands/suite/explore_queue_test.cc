@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/commands/suite/classify.h"
+#include "harness/commands/suite/results/digest.h"
 
 namespace cleave {
 namespace {
@@ -98,6 +99,38 @@ TEST_F(ShrinkingInASearch, TheRepetitionOfAStandstillInterruptsTheOtherRuns) {
   EXPECT_TRUE(queue.RepeatIsUrgent());
   EXPECT_TRUE(queue.Next(true).value_or(QueuedRun()).repeats.has_value());
   EXPECT_FALSE(queue.RepeatIsUrgent());
+}
+
+TEST_F(ShrinkingInASearch, AStandstillInFasterTimeCountsOnlyIfItRepeatsAtTheNormalRate) {
+  for (const bool fits : {true, false}) {
+    Night night = PlanNight(suite_, "1");
+    ExploreQueue queue(suite_, 0, test_.explore, nullptr, &night);
+    NightRun& run = night.runs.emplace_back();
+    run.test = "t";
+    run.explored.words = {"--time-rate", "10"};
+    run.first.judgement = {Verdict::kInvalid};
+    run.first.seconds = fits ? 100 : test_.explore;
+    run.first.anomalies.push_back({"majority-unavailable", "majority-unavailable", ""});
+    ClassifyRun(test_.expectation, &run);
+    run.first.other_verdict = Verdict::kVacuous;
+    TestDigest digest;
+    digest.searched = true;
+    EXPECT_EQ(digest.StatusOf(run), RunStatus::kUndecided);
+    queue.Finished(0, false);
+    EXPECT_FALSE(queue.RepeatIsUrgent());
+    EXPECT_EQ(queue.Next(false).value_or(QueuedRun()).slows_down, fits);
+    run.alone = run.first;
+    ClassifyRun(test_.expectation, &run);
+    EXPECT_EQ(run.status, RunStatus::kFailed);
+  }
+}
+
+TEST(AtNormalRate, TheStoreGetsAsMuchOfItsOwnTimeAsBefore) {
+  const std::vector<std::string> expected = {"--recovery-time", "200000ms", "--rounds", "100",
+                                             "--time-limit",    "770000ms"};
+  EXPECT_EQ(AtNormalRate({"--time-rate", "10", "--recovery-time", "20s", "--rounds", "100",
+                          "--time-limit", "77s"}),
+            expected);
 }
 
 TEST_F(ShrinkingInASearch, ItCanBeSwitchedOff) {

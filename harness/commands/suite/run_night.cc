@@ -13,7 +13,6 @@
 #include "harness/commands/suite/classify.h"
 #include "harness/commands/suite/explore_queue.h"
 #include "harness/commands/suite/pages/coverage.h"
-#include "harness/commands/suite/results/standstill.h"
 #include "harness/commands/suite/run_files.h"
 #include "harness/commands/suite/run_pool.h"
 #include "harness/commands/suite/run_queue.h"
@@ -208,7 +207,7 @@ class NightRunner {
       const auto job = jobs_.insert(jobs_.end(), {*next, Stopwatch()});
       pool_.Start(
           {[this, job, run](const auto& stop) { job->result = Work(job->queued, run, stop); },
-           [this, job](bool) { Collect(job); }, next->repeats.has_value(),
+           [this, job](bool) { Collect(job); }, next->repeats && !next->slows_down,
            [this, job, adapts] {
              return adapts && AwaitsStore(FolderOf(job->queued), directory_);
            }});
@@ -237,9 +236,7 @@ class NightRunner {
     run.keeps_going = !test.search && !test.request.options().keep_going &&
                       (again || test.expectation.LooksBeyondAnomalies());
     if (run.keeps_going) child.explored.emplace_back("--keep-going");
-    // A failure to serve counts only if it repeats at the normal rate.
-    const auto rate = std::ranges::find(child.explored, kTimeRateOption);
-    if (queued.repeats && child.explored.end() - rate >= 2) child.explored.erase(rate, rate + 2);
+    if (queued.slows_down) child.explored = AtNormalRate(child.explored);
     child.order.ends_if_slow = queued.explored.ends_if_slow;
     child.order.search_seconds = queued.search_seconds;
     child.order.accepts_failures = queued.search_seconds && !test.expectation.known.empty();

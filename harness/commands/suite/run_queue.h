@@ -19,6 +19,7 @@ struct QueuedRun {
   std::string anomaly = {};  // the kind that it shrinks
   size_t number = 0;         // see SeenAnomaly
   int shrink_jobs = 1;
+  bool slows_down = false;  // It repeats a run of faster time at the normal rate, beside others.
   std::optional<double> search_seconds = {};  // see RunOrder
 };
 

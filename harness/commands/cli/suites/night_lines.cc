@@ -12,6 +12,7 @@
 #include "harness/commands/suite/classify.h"
 #include "harness/commands/suite/pages/coverage.h"
 #include "harness/commands/suite/pages/night_pages.h"
+#include "harness/commands/suite/results/standstill.h"
 #include "harness/record/run_directory.h"
 #include "reports/facts.h"
 #include "reports/html.h"
@@ -62,7 +63,7 @@ std::string SuiteResultLine(const NightRun& run) {
   const std::string trial = TrialInBrief(run.explored);
   return Printable(Format("{}: {}{}, seed {}{}, {}{}", StatusName(run.status), run.test,
                           trial.empty() ? "" : Format(" ({})", trial), run.seed,
-                          run.alone ? ", repeated alone" : "",
+                          run.alone ? Format(", repeated {}", MannerOfRepetition(run)) : "",
                           ShortTime(1000 * run.alone.value_or(run.first).seconds),
                           run.causes.empty() ? "" : ": " + run.causes[0])) +
          "\n";

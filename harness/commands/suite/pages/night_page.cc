@@ -12,6 +12,7 @@
 #include "harness/commands/suite/pages/night_pages.h"
 #include "harness/commands/suite/pages/promise_pages.h"
 #include "harness/commands/suite/pages/warnings.h"
+#include "harness/commands/suite/results/standstill.h"
 #include "reports/frame.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
@@ -143,7 +144,7 @@ std::string SeedLinks(const TestDigest& test, const RunGroup* group) {
       const RunAttempt& alone = *run->alone;
       link += Format(" ({})",
                      LinkTo(EvidencePath(alone),
-                            Format("repeated alone: {}",
+                            Format("repeated {}: {}", MannerOfRepetition(*run),
                                    alone.error.empty() ? alone.judgement.Word() : alone.error)));
     }
     links.push_back(std::move(link));

@@ -11,6 +11,7 @@
 #include "harness/base/words.h"
 #include "harness/commands/suite/results/changes.h"
 #include "harness/commands/suite/results/refused_workload.h"
+#include "harness/commands/suite/results/standstill.h"
 #include "harness/history/verdict_words.h"
 #include "reports/facts.h"
 
@@ -178,7 +179,9 @@ RunStatus TestDigest::StatusOf(const NightRun& run) const {
   }
   const bool vacuous = run.first.judgement.verdict == Verdict::kVacuous ||
                        (run.first.other_verdict == Verdict::kVacuous && !run.alone);
-  if (searched && run.status == RunStatus::kUndecided && vacuous) return RunStatus::kVacuous;
+  // A store that stood still has served little, but that must not let its search pass.
+  if (searched && run.status == RunStatus::kUndecided && vacuous && !OnlyStoodStill(run))
+    return RunStatus::kVacuous;
   return run.status == RunStatus::kMissed && too_rare ? RunStatus::kFailed : run.status;
 }
 

@@ -41,7 +41,8 @@ class GapCollector {
     std::ranges::copy(test.test->explore.impossible, std::inserter(missing_, missing_.end()));
     for (const NightRun* run : test.runs) {
       for (const std::string& kind : run->beside_expected) beside_expected_[kind].insert(name);
-      if (!run->alone && StoodStillOnBusyMachine(*run)) unrepeated_.push_back(run);
+      if (!run->alone && !WasHurried(*run) && StoodStillOnBusyMachine(*run))
+        unrepeated_.push_back(run);
       const std::optional<Omissions>& own = run->first.judgement.left_out;
       if (!own) continue;
       missing_.insert(own->impossible.begin(), own->impossible.end());

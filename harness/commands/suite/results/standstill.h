@@ -10,15 +10,23 @@ namespace cleave {
 
 inline constexpr char kTimeRateOption[] = "--time-rate";
 
-inline bool OnlyStoodStill(const NightRun& run) {
-  return run.status == RunStatus::kFailed && !run.causes.empty() &&
-         std::ranges::all_of(run.causes, IsStandstill);
+/// Whether a search has given the run faster time, which is a slower machine.
+inline bool WasHurried(const NightRun& run) {
+  return std::ranges::contains(run.explored.words, kTimeRateOption);
 }
 
-/// Faster time is a slower machine.
+inline bool OnlyStoodStill(const NightRun& run) {
+  return (run.status == RunStatus::kFailed || run.status == RunStatus::kUndecided) &&
+         !run.causes.empty() && std::ranges::all_of(run.causes, IsStandstill);
+}
+
 inline bool StoodStillOnBusyMachine(const NightRun& run) {
-  const bool hurried = std::ranges::contains(run.explored.words, kTimeRateOption);
-  return OnlyStoodStill(run) && (run.first.jobs > 1 || run.first.load > 1 || hurried);
+  return OnlyStoodStill(run) && (run.first.jobs > 1 || run.first.load > 1 || WasHurried(run));
+}
+
+/// How NightRun::alone has run, after the word "repeated".
+inline const char* MannerOfRepetition(const NightRun& run) {
+  return WasHurried(run) ? "at the normal rate" : "alone";
 }
 
 }  // namespace cleave
