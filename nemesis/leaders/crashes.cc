@@ -28,6 +28,11 @@ Json TrapOf(const AimedCrash& aim, const std::set<std::string>& struck,
 
 }  // namespace
 
+asio::awaitable<void> StormCrashes::Start(Node& node) {
+  co_await context_.holds.Start(context_.target, node);
+  last_start_ = StormClock::now();
+}
+
 asio::awaitable<void> StormCrashes::Crash(Node& node, CrashKind kind, uint64_t seed,
                                           std::string place) {
   const bool power = kind == CrashKind::kPowerLoss || kind == CrashKind::kTornPowerLoss;
@@ -60,7 +65,7 @@ asio::awaitable<void> StormCrashes::Restart(Node& node, CrashKind kind, uint64_t
   if (!claim) co_return;
   if (kind != CrashKind::kNone && node.Running()) co_await Crash(node, kind, seed, std::string());
   if (down > 0s) co_await Sleep(down);
-  co_await context_.holds.Start(context_.target, node);
+  co_await Start(node);
 }
 
 asio::awaitable<void> StormCrashes::RestartBeside(Victim victim, CrashKind kind, uint64_t seed) {
@@ -94,7 +99,7 @@ asio::awaitable<void> StormCrashes::Lurk(Node& node, AimedCrash aim, uint64_t se
     TrapSet traps(executor, std::vector<Node*>(1, &node), trap);
     while (!traps.Settled()) co_await Sleep(2ms);
     // The trap is set first, because the calls of a recovery are points too.
-    if (down) co_await context_.holds.Start(context_.target, node);
+    if (down) co_await Start(node);
     striking_ -= std::exchange(down, nullptr) != nullptr;
     while (traps.node() == nullptr && !lifted_ && !work_.over()) co_await Sleep(5ms);
     if (!traps.error().empty()) throw FaultError(traps.error());
@@ -106,7 +111,7 @@ asio::awaitable<void> StormCrashes::Lurk(Node& node, AimedCrash aim, uint64_t se
     traps.Lift();
     while (!traps.Settled()) co_await Sleep(2ms);
   }
-  if (down) co_await context_.holds.Start(context_.target, node);
+  if (down) co_await Start(node);
   striking_ -= down != nullptr;
   --lurking_;
 }

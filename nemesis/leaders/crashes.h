@@ -33,9 +33,13 @@ class StormCrashes {
 
   bool Striking() const { return striking_ > 0; }
   int64_t hits() const { return hits_; }
+  int64_t count() const { return kills_ + power_losses_; }
+  /// When the storm has last started a server.
+  StormClock::time_point last_start() const { return last_start_; }
   void AddEvidence(Evidence* evidence) const;
 
  private:
+  asio::awaitable<void> Start(Node& node);
   /// No other fault starts or stops while a copy of it exists.
   using Claim = std::shared_ptr<ActionBoard::ServerClaim>;
   /// Null if the storm is over, or another fault has taken the node.
@@ -59,6 +63,7 @@ class StormCrashes {
   std::weak_ptr<ActionBoard::ServerClaim> claim_;
   bool lifted_ = false;
   int64_t kills_ = 0, power_losses_ = 0, hits_ = 0;
+  StormClock::time_point last_start_;
 };
 
 }  // namespace cleave

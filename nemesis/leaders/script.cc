@@ -133,10 +133,21 @@ asio::awaitable<void> LeaderScript::Reunite() {
   if (leader_ < 0) stage_.winds_down = true;
 }
 
+/// A replay and shrinking keep their rounds, however long they take.
+LeaderRound LeaderScript::DrawRound() const {
+  const int size = static_cast<int>(members().size());
+  if (!crash_share_.IsUsedUp() || !plan_.drawn.empty() || !plan_.rounds.empty())
+    return DrawLeaderRound(plan_, size, played_);
+  LeaderStormPlan sparing = plan_;
+  sparing.without.insert("kill");
+  return DrawLeaderRound(sparing, size, played_);
+}
+
 asio::awaitable<void> LeaderScript::Play() {
   const StormTime began = StormClock::now() - context_.epoch;
   const int size = static_cast<int>(members().size());
-  round_ = DrawLeaderRound(plan_, size, played_);
+  const int64_t crashes = crashes_.count();
+  round_ = DrawRound();
   if (round_.number > size) drawn_[{round_.number, size}] = round_;
   random_ = Random(round_.seed);
   absent_ = Absent();
@@ -166,6 +177,7 @@ asio::awaitable<void> LeaderScript::Play() {
   if (!group_.empty()) line["group"] = group_;
   file_ << DumpJson(line) << std::endl;
   if (work_.over()) co_return;
+  crash_share_.AddRound(StormClock::now() - context_.epoch - began, crashes_.count() > crashes);
   ++played_;
   ++rounds_in_[group_];
   served_ += leader_ >= 0 && connected_ != members();

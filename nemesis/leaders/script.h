@@ -9,6 +9,7 @@
 #include "harness/history/faults/storm_steps.h"
 #include "nemesis/disk/snapshot_signs.h"
 #include "nemesis/leaders/absence_length.h"
+#include "nemesis/leaders/crash_share.h"
 #include "nemesis/leaders/crashes.h"
 #include "nemesis/leaders/load.h"
 #include "nemesis/leaders/switched_links.h"
@@ -48,6 +49,7 @@ class LeaderScript {
 
   asio::awaitable<void> PlayAll();
   asio::awaitable<void> Reunite();
+  LeaderRound DrawRound() const;
   asio::awaitable<void> Play();
   asio::awaitable<void> Commit();
   asio::awaitable<void> PlayInUsualOrder();
@@ -133,6 +135,7 @@ class LeaderScript {
   int64_t played_ = 0, served_ = 0;  // rounds
   LeaderRound round_;
   DrawnRounds drawn_;
+  CrashShare crash_share_;
   Random random_{0};  // of the round
   std::vector<std::string> steps_;
   StormClock::time_point cut_at_, served_at_;

@@ -61,6 +61,9 @@ asio::awaitable<void> LeaderScript::AwaitLeader() {
     limit = std::max(limit, std::min(kFirstPatience, stage_.recovery_time));
   }
   if (must || connected_ == members()) limit = std::max(limit, stage_.recovery_time);
+  // A server that is starting owes no service, and a recovery takes longer than a first start.
+  const StormTime starting = crashes_.last_start() + 2 * stage_.start_time - StormClock::now();
+  limit += std::max(starting, StormTime());
 
   Patience patience = {*this, limit, must};
   const std::function<bool()> gives_up = [&patience] { return patience.GivesUp(); };

@@ -19,6 +19,7 @@ struct LeaderStormStage {
   std::set<std::string> without;  // see kStormIngredients
   int width = 1;                  // the most requests that a node gets at once
   std::chrono::nanoseconds recovery_time = {};
+  std::chrono::nanoseconds start_time = {};  // until all nodes were ready for the first time
   SnapshotSources snapshots = {};
   int64_t most_rounds = 0;  // 0: no limit
   /// Says whether the node's disk is failing, so that its server may give up.

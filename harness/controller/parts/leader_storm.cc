@@ -73,6 +73,7 @@ class LeaderStormPart : public RunPart {
 
   /// The writes of other clients would undo the lengths of the logs that the storm has drawn.
   asio::awaitable<void> BeforeClients() override {
+    stage_.start_time = std::chrono::steady_clock::now() - set_up_at_;
     GeneratorPtr& clients = run_.setup.workload.generator;
     clients = std::make_shared<StormFilter>(clients, [this](const Step&, int64_t) {
       return stage_.playing ? StormFilter::kWait : StormFilter::kPass;
@@ -164,6 +165,7 @@ class LeaderStormPart : public RunPart {
   };
 
   const LiveRun& run_;
+  const std::chrono::steady_clock::time_point set_up_at_ = std::chrono::steady_clock::now();
   LeaderStormStage stage_;
 };
 

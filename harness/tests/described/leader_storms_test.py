@@ -95,6 +95,14 @@ class Leader(StormCase):
         self.assertIn("giving up", self.check("majorities")["anomalies"][0]["explanation"])
         self.assertIn("the majority still did not serve", self.stored("report.html"))
 
+    def test_a_majority_is_not_blamed_while_its_servers_start(self) -> None:
+        slow = self.raft((QUICK[0], QUICK[1] + "\ntime.sleep(8)"))
+        self.storm(0, slow, "leaders", "--rounds", "6", "--seed", "1", "--recovery-time", "5s",
+                   "--no-audit")
+        evidence = self.evidence()
+        self.assertGreater(evidence["kills"] + evidence["power-losses"], 0)
+        self.assertEqual(evidence["served"], 6)
+
     def test_a_fixed_primary_is_no_bug(self):
         fixed = ("elif time.monotonic() >", "elif self.port == 9002 and time.monotonic() >")
         said = self.storm(0, self.raft(QUICK, fixed), "leaders", "--rounds", "4",
