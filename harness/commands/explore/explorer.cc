@@ -88,7 +88,7 @@ class Explorer : public RunSearch {
       return run;
     }
     const double failover = memory_.time_rates.empty() ? memory_.failover : 0;
-    const double least = std::max(30 * failover, 3 * memory_.overhead);
+    const double least = std::max(30 * failover, 4 * memory_.overhead);
     // Sequences wait for the store, and one that recovers slowly must not use up a short search.
     const double longest = std::max({120.0, least, seconds_left / 6});
     const double limit = std::clamp(most, 1.0, longest);

@@ -89,7 +89,8 @@ std::vector<std::string> SearchMemory::Add(const NightRun& run) {
   }
   const std::string variant = ValueChosen(explored, "variant=");
   const bool is_slow = std::ranges::contains(explored.covered, kSignOfSlowStore);
-  if (is_slow) time_rates.try_emplace(variant, 2 * explored.failover);
+  // A failover then takes a second. It spans several timeouts, and a lease may be half of one.
+  if (is_slow) time_rates.try_emplace(variant, explored.failover);
   // At this rate the machine may be too slow for the store.
   const bool suffered = OnlyStoodStill(run) || explored.covered.empty() || WasSlow(run);
   if (TimeRateOf(explored) > 1 && suffered) time_rates[variant] = TimeRateOf(explored) / 2.0;

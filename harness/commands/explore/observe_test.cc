@@ -38,7 +38,7 @@ TEST(ObserveRun, AStormWithoutAnElectionIsNotCovered) {
 TEST(ObserveRun, ASlowStoreGetsFasterTimeAndLessOfItIfItSuffers) {
   const TemporaryDirectory directory;
   directory.Write("results.json",
-                  R"({"counts": {"ok": 1}, "sequences": [{"slow-failover-ms": 7000}]})");
+                  R"({"counts": {"ok": 1}, "sequences": [{"slow-failover-ms": 14000}]})");
   NightRun measured, hurried;
   ObserveRun(directory.path(), &measured.explored);
   SearchMemory memory;

@@ -74,7 +74,8 @@ asio::awaitable<void> Audit::BeforeLastWrites(const LastPhase& phase, TestOutcom
   if (HasFailedOtherwise(*outcome, shrinking) || *phase.recovery.give_up) co_return;
   std::string why_not = CheckStoreAtRest(setup_, phase, outcome->recovery).error_or("");
   const auto stop = [&] { return HasFailedOtherwise(*outcome) || *phase.recovery.give_up; };
-  const LeaderTour tour = {setup_, phase, plan_.handover, stop};
+  const auto cut_short = [this]() -> std::string { return IsOverBudget() ? kOverBudget : ""; };
+  const LeaderTour tour = {setup_, phase, plan_.handover, stop, cut_short};
   const auto damaged = DamagedNodes(setup_);
   // A correct store may keep a damaged copy that it never serves, so only --audit compares files.
   // But clients must get the right answers from every node that can lead.

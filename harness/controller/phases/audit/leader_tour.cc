@@ -66,6 +66,8 @@ class TourOfLeaders {
       }
       std::erase_if(leaders, [this](const auto& led) { return !IsOpen(visits_.at(led.first)); });
       if (tour_.stop() || leaders.empty()) break;
+      if (const std::string why = tour_.why_cut_short(); !why.empty())
+        co_return GiveUpWithout({}, why);
       Node* const old =
           std::ranges::max(nodes_, {}, [&](Node* node) { return CountLed(node, leaders, true); });
       // If no leader has been read, each has lost the lead by itself.

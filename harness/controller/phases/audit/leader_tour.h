@@ -22,6 +22,8 @@ struct LeaderTour {
   const LastPhase& phase;
   AuditPlan::Handover how;
   std::function<bool()> stop;
+  /// Why no further leader may be taken away; "" if the tour may go on.
+  std::function<std::string()> why_cut_short;
 };
 
 /// Heals its faults on every way out. A node that never leads is recorded as not checked.
