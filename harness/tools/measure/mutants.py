@@ -7,6 +7,7 @@ mutants from all such changes. etcd needs the package golang-etcd-server-dev.
 
 The libraries have bugs of their own. So an anomaly counts only if it looks like no known bug, the
 mutant took effect in its run, and the unchanged library does not show it with the same options.
+--unchanged adds one whole search of each library itself, and reports its alarms and its time.
 """
 import argparse
 import json
@@ -28,6 +29,7 @@ from mutant_builds import (LIBRARIES, TARGETS, TOOK_EFFECT, Library, Mutant, bui
                            make_store, mutants_of)
 
 Record = dict[str, Any]  # a line of runs.jsonl
+SLOW_START = ["sh", "-c", 'sleep 20 && exec "$@"', "-"]
 
 
 class Outcome(Enum):
@@ -35,16 +37,18 @@ class Outcome(Enum):
     SURVIVED = "survived"
     OBVIOUS = "obvious"  # Anybody would notice a mutant that fails without any fault.
     BROKEN = "no search"
+    QUIET = "no alarm"  # These two are for the unchanged library.
+    ALARM = "alarm"
 
 
 @dataclass
 class Trial:
     options: argparse.Namespace
     library: Library
-    mutant: Mutant
+    mutant: Mutant | None
 
     def __post_init__(self) -> None:
-        name = self.mutant.site.name(self.mutant.change)
+        name = self.mutant.site.name(self.mutant.change) if self.mutant else "unchanged"
         prefix = name.replace("/", "-").replace(":", "-") + "-"
         self.folder = Path(tempfile.mkdtemp(prefix=prefix, dir=self.options.keep))
         self.folder.chmod(0o755)
@@ -52,7 +56,7 @@ class Trial:
         self.store = make_store(self.library, self.mutant, build, self.folder / "mutant")
         self.unchanged = make_store(self.library, None, build, self.folder / "unchanged")
         if self.options.bare:
-            self.store[0] = self.unchanged[0] = str(bare_file(self.library))
+            self.store[0] = self.unchanged[0] = str(target_file(self.library, self.options))
 
     def start(self, *arguments: str) -> subprocess.Popen[bytes]:
         with open(self.folder / "output.log", "a") as output:
@@ -60,6 +64,8 @@ class Trial:
                                     stdin=subprocess.DEVNULL, stdout=output, stderr=output)
 
     def works(self, store: list[str]) -> bool:
+        if self.options.slow:  # The quick store tells as much.
+            store = [str(bare_file(self.library)), *store[1:]]
         return self.start("test", *store, "--nodes", "3", "--nemesis", "none", "--ops", "60",
                           "--time-limit", "9s", "--recovery-time", "5s",
                           "--seed", str(self.options.seed)).wait() == 0
@@ -67,7 +73,7 @@ class Trial:
     def explained(self, record: Record) -> set[str]:
         """The anomalies of a run that the mutant explains."""
         names = {one["name"] for one in record["anomalies"] if "bug" not in one}
-        if record["verdict"] != "invalid" or not names:
+        if record["status"] != "failed" or not names:
             return set()
         logs = (self.folder / "search" / record["directory"]).glob("nodes/*/*.log")
         if self.library.program and not any(TOOK_EFFECT.encode() in log.read_bytes()
@@ -85,7 +91,7 @@ class Trial:
     def records(self, search: subprocess.Popen[bytes]) -> Iterator[Record]:
         """Each run of the search, as soon as it has ended."""
         file = self.folder / "search/runs.jsonl"
-        seen: set[int] = set()
+        seen: set[tuple[int, str]] = set()
         ended = False
         while not ended:
             time.sleep(0.5)
@@ -93,15 +99,33 @@ class Trial:
             # The last line may not be whole yet, and a run that was repeated has a second line.
             for line in file.read_text().split("\n")[:-1] if file.exists() else []:
                 record = json.loads(line)
-                if record["seed"] not in seen:
-                    seen.add(record["seed"])
+                if (record["seed"], record["status"]) not in seen:
+                    seen.add((record["seed"], record["status"]))
                     yield record
+
+    def start_search(self) -> subprocess.Popen[bytes]:
+        jobs = ("--jobs", self.options.jobs) if self.options.jobs else ()
+        return self.start("explore", *self.store, *self.library.avoid, *accepted(self.library),
+                          "--no-shrink", "--budget", self.options.budget, "--output", "search",
+                          "--seed", str(self.options.seed), *jobs)
+
+    def search_to_the_end(self) -> tuple[Outcome, str]:
+        began = time.monotonic()
+        with self.start_search() as search:
+            records = {record["seed"]: record for record in self.records(search)}.values()
+        if search.returncode not in (0, 1, 2) or not records:
+            return Outcome.BROKEN, f"exit {search.returncode}"
+        times: Counter[str] = Counter()
+        for record in records:
+            times.update((record["explored"].get("pace") or {}).get("ms", {}))
+        share = times["faults"] / 1000 / sum(record["seconds"] for record in records)
+        return (Outcome.ALARM if search.returncode == 1 else Outcome.QUIET,
+                f"exit {search.returncode}; {len(records)} runs in {time.monotonic() - began:.0f} s; "
+                f"faults got {share:.0%} of their time")
 
     def search(self) -> tuple[Outcome, str]:
         runs = 0
-        with self.start("explore", *self.store, *self.library.avoid, *accepted(self.library),
-                        "--no-shrink", "--budget", self.options.budget, "--output", "search",
-                        "--seed", str(self.options.seed)) as search:
+        with self.start_search() as search:
             try:
                 for record in self.records(search):
                     runs += 1
@@ -115,7 +139,9 @@ class Trial:
         return Outcome.SURVIVED, f"{runs} runs"
 
     def run(self) -> Outcome:
-        if self.works(self.store):
+        if not self.mutant:
+            outcome, details = self.search_to_the_end()
+        elif self.works(self.store):
             outcome, details = self.search()
         elif self.works(self.unchanged):
             outcome, details = Outcome.OBVIOUS, "without faults"
@@ -124,12 +150,25 @@ class Trial:
         # The failed runs of one search of etcd hold gigabytes.
         for name in self.folder.glob("**/data-folder.txt"):
             shutil.rmtree(name.read_text().rstrip("\n"), ignore_errors=True)
-        print(f"{outcome.value:10}{self.library.target} {self.mutant} ({details})", flush=True)
+        print(f"{outcome.value:10}{self.library.target} {self.mutant or 'unchanged'} ({details})",
+              flush=True)
         return outcome
 
 
 def bare_file(library: Library) -> Path:
     return TARGETS / library.target / "bare.json"
+
+
+def target_file(library: Library, options: argparse.Namespace) -> Path:
+    if not options.slow:
+        return bare_file(library)
+    lines = bare_file(library).read_text().split("\n")
+    target = json.loads("".join(line for line in lines if not line.startswith("//")))
+    start = target["start"]
+    start[start.index("-election-timeout") + 1] = "5s"
+    file: Path = options.keep / "slow.json"
+    file.write_text(json.dumps(target | {"start": SLOW_START + start}))
+    return file
 
 
 def accepted(library: Library) -> list[str]:
@@ -151,8 +190,9 @@ def measure(libraries: list[Library], options: argparse.Namespace) -> None:
         build_all_mutants(library, options.keep / "build")
     trials = [Trial(options, library, mutant)
               for library in libraries for mutant in draw(library, options).values()]
+    controls = [Trial(options, library, None) for library in libraries if options.unchanged]
     with ThreadPoolExecutor(options.at_once) as pool:
-        counts = Counter(pool.map(Trial.run, trials))
+        counts = Counter(pool.map(Trial.run, controls + trials))
     found, obvious = counts[Outcome.FOUND], counts[Outcome.OBVIOUS]
     print(f"found {found} of {len(trials) - obvious} mutants that work without faults; "
           f"{obvious} others do not")
@@ -174,11 +214,16 @@ def main() -> None:
                         default=["hashicorp-raft", "pysyncobj"])
     parser.add_argument("--bare", action="store_true",
                         help="use the target file that has only a write and a read")
+    parser.add_argument("--slow", action="store_true",
+                        help="like --bare, with an election timeout of 5 s and a start of 20 s")
+    parser.add_argument("--unchanged", action="store_true", help="also search without a mutant")
     parser.add_argument("--budget", default="3m", help="of each search")
+    parser.add_argument("--jobs", help="runs at once in each search")
     parser.add_argument("--at-once", type=int, default=1, help="searches")
     parser.add_argument("--keep", type=absolute, help="a directory for the builds and searches")
     parser.add_argument("--list", action="store_true", help="only print the mutants")
     options = parser.parse_args()
+    options.bare |= options.slow
     libraries = [LIBRARIES[name] for name in options.libraries]
     for library in libraries:
         if not library.folder.is_dir():
