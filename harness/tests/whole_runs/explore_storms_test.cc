@@ -98,9 +98,9 @@ TEST_F(Exploring, ASequenceAboutDeletesIsOnlyForWorkloadsThatDelete) {
   EXPECT_THAT(Trials(top_ / "kv.json", 20),
               testing::AllOf(HasSubstr("both-sides-write"), Not(HasSubstr("return-after-delete"))));
 
-  const Json request = store["client"]["register"]["write"];
-  store["client"]["register"]["delete"] = store["client"]["register"]["read"];
-  store["client"]["counter"] = {{"add", request}, {"read", store["client"]["register"]["read"]}};
+  store["client"]["register"]["delete"] = "http://{ip}:{port}/delete/{key}";
+  store["client"]["counter"] = {{"add", "http://{ip}:{port}/add/{value}"},
+                                {"read", "http://{ip}:{port}/sum"}};
   top_.Write("kv.json", DumpJson(store));
   const std::string words = Trials(top_ / "kv.json", 80);
   EXPECT_THAT(words, ContainsRegex("--workload register[^\n]*return-after-delete"));
