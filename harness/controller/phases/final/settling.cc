@@ -2,6 +2,7 @@
 #include "harness/controller/phases/final/settling.h"
 
 #include <bit>
+#include <ranges>
 
 #include "harness/base/random.h"
 #include "harness/history/convergence.h"
@@ -94,11 +95,14 @@ asio::awaitable<std::vector<OpenRead>> AwaitAgreement(const LastPhase& phase,
       std::vector<OpenRead> sample(reads.begin(), reads.begin() + sampled);
       // A store that throttles in a fixed rhythm must not refuse the same read in each round.
       Random(round).Shuffle(aside.nodes);
+      Random(round).Shuffle(sample);
       sample = co_await ReadAgain(phase, aside, sample);
       const auto unanswered = [](const OpenRead& read) { return !read.answered || read.silent; };
       // A client may cling to its old connection, but a new one may be slow to start.
       if (std::has_single_bit(round) && std::ranges::any_of(sample, unanswered))
         phase.clients.Close();
+      // No node owes an answer to a read that has left the sample. The others are replaced below.
+      for (OpenRead& read : reads | std::views::take(sampled)) read.shown = wait.owing;
       for (const OpenRead& open : sample)
         *std::ranges::find(reads, NameOfOpenRead(open), NameOfOpenRead) = open;
       if (!sample.empty()) continue;
