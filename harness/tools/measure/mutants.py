@@ -120,8 +120,8 @@ class Trial:
             times.update((record["explored"].get("pace") or {}).get("ms", {}))
         share = times["faults"] / 1000 / sum(record["seconds"] for record in records)
         return (Outcome.ALARM if search.returncode == 1 else Outcome.QUIET,
-                f"exit {search.returncode}; {len(records)} runs in {time.monotonic() - began:.0f} s; "
-                f"faults got {share:.0%} of their time")
+                f"exit {search.returncode}; {len(records)} runs in "
+                f"{time.monotonic() - began:.0f} s; faults got {share:.0%} of their time")
 
     def search(self) -> tuple[Outcome, str]:
         runs = 0
