@@ -7,6 +7,7 @@
 #include <array>
 #include <csignal>
 #include <cstring>
+#include <ranges>
 
 #include "harness/base/format.h"
 #include "harness/base/json_at.h"
@@ -82,6 +83,8 @@ Json RecordedCommand::ToJson() const {
   if (!said.empty()) json["said"] = said;
   if (!assertion.empty()) json["assertion"] = assertion;
   if (!doubt.empty()) json["doubt"] = doubt;
+  if (met > 0) json["met"] = met;
+  for (const MetRequest& request : requests) json["requests"].push_back(request.ToJson());
   return json;
 }
 
@@ -98,7 +101,10 @@ RecordedCommand RecordedCommand::FromJson(const Json& json) {
           .connected = static_cast<int64_t>(CountAt(json, "connected")),
           .said = TextAt(json, "said"),
           .assertion = TextAt(json, "assertion"),
-          .doubt = TextAt(json, "doubt")};
+          .doubt = TextAt(json, "doubt"),
+          .met = CountAt(json, "met"),
+          .requests = {std::from_range,
+                       ListAt(json, "requests") | std::views::transform(MetRequest::FromJson)}};
 }
 
 const std::string& LineOf(RecordedCommand::Role role, const TestOptions& options) {

@@ -7,6 +7,7 @@
 #include "harness/history/exchanges.h"
 #include "harness/history/faults/fault_spans.h"
 #include "harness/history/history.h"
+#include "harness/record/met_request.h"
 #include "harness/record/request/test_options.h"
 
 namespace cleave {
@@ -34,6 +35,8 @@ struct RecordedCommand {
   std::string said = {};       // its last lines, unless all went well
   std::string assertion = {};  // the first one that has failed in it
   std::string doubt = {};      // why the code 0 would be no pass
+  uint64_t met = 0;            // how many of its requests faults have met
+  std::vector<MetRequest> requests = {};  // the last ones of them; with texts only if it has failed
 
   /// The one classification of an end, for every role and target.
   enum End : uint8_t {

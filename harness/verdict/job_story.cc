@@ -62,13 +62,13 @@ class JobStories {
     }
     const std::string headline = Suspect(sent, later, &steps);
     steps.push_back({history_.times()[drain].ret,
-                     {},
+                     {NodeOf(enqueue)},
                      "loss",
                      later.empty() ? "The test gave up. No later job had run either."
                                    : Format("The test gave up, after {} had run.",
                                             CountOf(later.size(), "later job")),
                      true});
-    return Story(headline, std::move(steps));
+    return StoryOfSteps(headline, std::move(steps));
   }
 
   Json OfRepetition(uint32_t enqueue, uint32_t first, uint32_t second) const {
@@ -88,11 +88,13 @@ class JobStories {
     });
     if (fault == faults_.end()) fault = std::ranges::find_if(faults_, matters);
     if (fault == faults_.end())
-      return Story("No fault hit its worker or the store between the runs.", std::move(steps));
+      return StoryOfSteps("No fault hit its worker or the store between the runs.",
+                          std::move(steps));
     steps.push_back(StepOfFault(*fault, "This was in force between the two runs."));
-    return Story(Format("The {} probably kept the first run from being acknowledged (a guess).",
-                        NameOfFault(*fault)),
-                 std::move(steps));
+    return StoryOfSteps(
+        Format("The {} probably kept the first run from being acknowledged (a guess).",
+               NameOfFault(*fault)),
+        std::move(steps));
   }
 
  private:
@@ -196,17 +198,6 @@ class JobStories {
     steps->push_back(StepOfFault(*other, "This was in force before the job was overtaken."));
     return Format("Its turn probably came during the {} (a guess from the order of the jobs).",
                   NameOfFault(*other));
-  }
-
-  static Json Story(const std::string& headline, std::vector<StoryStep> steps) {
-    std::ranges::stable_sort(steps, {}, &StoryStep::time);
-    Json story = {{"headline", headline}, {"whole", true}};
-    for (const StoryStep& step : steps) {
-      Json& json = story["steps"].emplace_back(Json{
-          {"time", step.time}, {"nodes", step.nodes}, {"kind", step.kind}, {"text", step.text}});
-      if (step.decides) json["decides"] = true;
-    }
-    return story;
   }
 
   const History& history_;

@@ -25,6 +25,7 @@
 #include "harness/record/run_directory.h"
 #include "harness/record/run_pace.h"
 #include "harness/run/workload_error.h"
+#include "harness/verdict/command_story.h"
 #include "harness/verdict/excused_exits.h"
 #include "harness/verdict/guess/doubt_guess.h"
 #include "harness/verdict/guess/guess_model.h"
@@ -381,6 +382,7 @@ Judgement Judge(const RecordedRun& run, const Judges& judges) {
     QuoteNewLogLines(run, &judgement.results);
     AddStoriesOfWrites(run.history, disks, &judgement.results);
     AddStoriesOfJobs(run.history, &judgement.results);
+    AddStoryOfCommand(run.history, PrintedLinesOfRun(run.directory), &judgement.results);
     AddReachOfTransactions(run.history, &judgement.results);
     if (IsRunOnBucket(run)) TellInS3Requests(run.history, run.test->options, &judgement.results);
     std::ifstream samples(run.directory / kResourcesFile);

@@ -80,6 +80,17 @@ std::vector<StormStep> FaultsOfStorm(const std::vector<StormStep>& storm, int64_
 
 }  // namespace
 
+Json StoryOfSteps(const std::string& headline, std::vector<StoryStep> steps) {
+  std::ranges::stable_sort(steps, {}, &StoryStep::time);
+  Json story = {{"headline", headline}, {"whole", true}};
+  for (const StoryStep& step : steps) {
+    Json& json = story["steps"].emplace_back(
+        Json{{"time", step.time}, {"nodes", step.nodes}, {"kind", step.kind}, {"text", step.text}});
+    if (step.decides) json["decides"] = true;
+  }
+  return story;
+}
+
 std::vector<StoryStep> FoldedSteps(std::vector<StoryStep> all) {
   constexpr size_t kStepsAtEachEnd = 3;
   std::ranges::stable_sort(all, {}, &StoryStep::time);

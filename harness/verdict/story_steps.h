@@ -1,4 +1,4 @@
-// The steps of a write's story, and the choice among the hundreds that a storm has.
+// The steps of a story, and the choice among the hundreds that a storm has.
 #pragma once
 
 #include <map>
@@ -14,6 +14,9 @@ struct StoryStep {
   bool decides = false;  // the story makes no sense without it
   bool stays = false;    // it is never folded, although a short story may leave it out
 };
+
+/// A story that names all faults that matter, in the form that write_story.h describes.
+Json StoryOfSteps(const std::string& headline, std::vector<StoryStep> steps);
 
 /// Of many steps, those after the write and those before the read matter most.
 std::vector<StoryStep> FoldedSteps(std::vector<StoryStep> all);

@@ -157,6 +157,9 @@ void ClientRelay::Run() {
 }
 
 void ClientRelay::RemoveEnded() {
+  constexpr size_t kMostMet = 1000;
+  for (Carried& one : carried_) met_.append_range(one.connection.TakeMet());
+  while (met_.size() > kMostMet) met_.pop_front();
   carried_.remove_if([this](const Carried& one) {
     if (const int error = one.connection.unreached()) {
       unreached_[one.server] = {error, std::chrono::steady_clock::now() + kRefusalLasts};
@@ -186,6 +189,11 @@ int64_t ClientRelay::Suffering(ClientTrouble::Kind kind) const {
   const std::lock_guard lock(mutex_);
   return std::ranges::count_if(carried_,
                                [kind](const Carried& one) { return one.connection.Suffers(kind); });
+}
+
+std::deque<MetRequest> ClientRelay::TakeMet() {
+  const std::lock_guard lock(mutex_);
+  return std::exchange(met_, {});
 }
 
 }  // namespace cleave

@@ -4,6 +4,7 @@
 
 #include <netinet/in.h>
 
+#include <deque>
 #include <functional>
 #include <list>
 #include <map>
@@ -40,6 +41,8 @@ class ClientRelay {
   /// How often the present trouble has struck, and how many connections it holds up now.
   uint64_t Struck(ClientTrouble::Kind kind) const;
   int64_t Suffering(ClientTrouble::Kind kind) const;
+  /// See RelayedConnection::TakeMet. The relay keeps only the last thousand.
+  std::deque<MetRequest> TakeMet();
 
  private:
   struct Carried {
@@ -62,6 +65,7 @@ class ClientRelay {
   std::list<Carried> carried_;  // only the thread removes any
   std::map<std::string, Unreached> unreached_;
   std::set<std::string> nodes_;
+  std::deque<MetRequest> met_;
   bool ends_ = false;
   std::thread thread_;
 };

@@ -166,5 +166,34 @@ TEST_F(ClientRelayTest, DivertsClientsAndNoProbeOnTheSameThread) {
   EXPECT_EQ(errors, Json({EHOSTUNREACH, 0, EHOSTUNREACH, 0}));
 }
 
+TEST_F(ClientRelayTest, NotesTheRequestWhoseAnswerWasLostAndNoEarlierOne) {
+  Say(client_, "get");
+  EXPECT_EQ(Hear(server_, 3), "get");
+  Say(server_, "ok");
+  EXPECT_EQ(Hear(client_, 2), "ok");
+  Begin(ClientTrouble::kAnswerLost, 0);
+  for (const char* part : {"put", " 12"}) {
+    Say(client_, part);
+    EXPECT_EQ(Hear(server_, 3), part);
+  }
+  Say(server_, "ok");
+  EXPECT_EQ(Hear(client_, 2), "<reset>");
+  const std::deque<MetRequest> met = relay_.TakeMet();
+  ASSERT_EQ(met.size(), 1u);
+  EXPECT_EQ(met[0].text, "put 12");
+  EXPECT_EQ(met[0].fate, MetRequest::kAnswerLost);
+}
+
+TEST_F(ClientRelayTest, NotesTheRequestThatAServerLeftUnanswered) {
+  Say(client_, "put");
+  EXPECT_EQ(Hear(server_, 3), "put");
+  server_.close();
+  EXPECT_EQ(Hear(client_, 2), "<closed>");
+  const std::deque<MetRequest> met = relay_.TakeMet();
+  ASSERT_EQ(met.size(), 1u);
+  EXPECT_EQ(met[0].text, "put");
+  EXPECT_EQ(met[0].fate, MetRequest::kUnanswered);
+}
+
 }  // namespace
 }  // namespace cleave

@@ -13,6 +13,7 @@ namespace {
 constexpr std::chrono::seconds kRelayConnectTime{3};
 /// A server may never close its side after the client has.
 constexpr std::chrono::seconds kHalfClosedTime{60};
+constexpr size_t kKeptOfRequest = 4096;
 
 }  // namespace
 
@@ -41,19 +42,36 @@ void RelayedConnection::Advance(ClientTroubles& troubles) {
   if (ended() || !Connected(now)) return;
   if (now >= reset_) return Reset();
   if (lost_) return;
-  if (Read(client_.get(), &requests_) && !cut_ && !std::exchange(asked_, true)) {
-    if (troubles[ClientTrouble::kReset].Strikes(node_)) return Reset();
-    if (delay.Strikes(node_)) requests_.release = now + delay.time;
+  if (Read(client_.get(), &requests_)) {
+    if (!asked_) request_.clear();
+    request_.append(requests_.bytes, 0, kKeptOfRequest - request_.size());
+    if (!cut_ && !std::exchange(asked_, true)) {
+      if (troubles[ClientTrouble::kReset].Strikes(node_)) {
+        Meet(MetRequest::kReset);
+        return Reset();
+      }
+      if (delay.Strikes(node_)) {
+        Meet(MetRequest::kDelayed);
+        requests_.release = now + delay.time;
+      }
+    }
   }
+  const bool was_open = !answers_.closed;
   if (Read(server_.get(), &answers_) && !cut_ && std::exchange(asked_, false)) {
     lost_ = loss.Strikes(node_);
-    if (lost_) reset_ = now + loss.time;
+    if (lost_) {
+      Meet(MetRequest::kAnswerLost);
+      reset_ = now + loss.time;
+    }
   }
+  // A client that has closed its side may have said only goodbye.
+  if (was_open && answers_.closed && asked_ && !requests_.closed) Meet(MetRequest::kUnanswered);
   if (now >= requests_.release) requests_.release = kNotDue;
   // The cut also counts what it has taken over from a delay.
   for (Flow* flow : {&requests_, &answers_}) {
     const bool blocked = cut_ && !flow->bytes.empty() && flow->release == kNotDue;
-    if (!std::exchange(flow->blocked, blocked) && blocked) cut.Strikes(node_);
+    if (!std::exchange(flow->blocked, blocked) && blocked && cut.Strikes(node_))
+      Meet(MetRequest::kCut);
   }
   if (cut_ || lost_) return;
   Write(server_.get(), &requests_);
@@ -111,6 +129,10 @@ void RelayedConnection::Reset() {
     setsockopt(fd, SOL_SOCKET, SO_LINGER, &abort, sizeof abort);
   }
   requests_.done = answers_.done = true;
+}
+
+void RelayedConnection::Meet(MetRequest::Fate fate) {
+  met_.push_back({Time::clock::now().time_since_epoch().count(), node_, fate, request_});
 }
 
 void RelayedConnection::Changed(ClientTrouble::Kind kind, ClientTroubles& troubles) {

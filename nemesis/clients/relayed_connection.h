@@ -9,9 +9,11 @@
 #include <chrono>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "harness/base/random.h"
 #include "harness/base/scoped_fd.h"
+#include "harness/record/met_request.h"
 
 namespace cleave {
 
@@ -49,6 +51,9 @@ class RelayedConnection {
   bool ended() const { return requests_.done && answers_.done; }
   /// The errno if the server could not be reached; otherwise 0.
   int unreached() const { return unreached_; }
+  /// The requests that faults have met since the last call. Their times are those of the steady
+  /// clock, and their texts are their first bytes as they were sent.
+  std::vector<MetRequest> TakeMet() { return std::exchange(met_, {}); }
 
  private:
   static constexpr Time kNotDue = Time::max();
@@ -67,10 +72,13 @@ class RelayedConnection {
   static bool Read(int from, Flow* flow);
   void Write(int to, Flow* flow);
   void Reset();
+  void Meet(MetRequest::Fate fate);
 
   std::string node_;
   ScopedFd client_, server_;
   Flow requests_, answers_;
+  std::string request_;  // the beginning of the last one
+  std::vector<MetRequest> met_;
   Time reset_;  // when it is reset, unless it goes on
   bool connected_ = false, asked_ = false, lost_ = false, cut_ = false;
   int unreached_ = 0;

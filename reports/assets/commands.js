@@ -1,5 +1,5 @@
 // Draws the strip of a user's commands above the timeline: a bar for each start, with its ending, and a mark for each
-// failed assertion. One command runs at a time, so they share a row.
+// failed assertion and each request that a fault has met. One command runs at a time, so they share a row.
 /* global view, palette, prepare, addPainter, laneLeft, xOf, timeAt, drawBar, selectTime */
 /* exported startCommands */
 const drawCommands = (canvas, bars, failures) => {
@@ -21,7 +21,7 @@ const drawCommands = (canvas, bars, failures) => {
     const x = xOf(time, width), room = context.measureText(text).width + 4;
     context.fillRect(x - 1, barHeight + 4, 2, barHeight);
     const left = x + room < width ? x + 4 : Math.max(x - room, laneLeft);
-    if (left < free) continue;
+    if (left < free || !text) continue;
     context.fillText(text, left, 1.5 * barHeight + 4, left > x ? undefined : x - left - 4);
     free = left + room;
   }

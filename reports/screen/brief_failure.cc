@@ -140,8 +140,9 @@ SummaryLines LinesOfFailedRun(const Judgement& judgement, const RunSummary& summ
   const bool by_operations = IsProvenByOperations(failed);
   // The example of a migration says all that its operations would.
   const bool told = has_story || !summary.example.empty();
-  if (!told) {
-    evidence = BothEnds(by_operations ? OperationsInLines(anomaly, history) : QuoteOfLog(anomaly));
+  if (!told || anomaly.detail.contains("command")) {
+    evidence.append_range(
+        BothEnds(by_operations ? OperationsInLines(anomaly, history) : QuoteOfLog(anomaly)));
   }
   add(anomaly.name + ": " + (summary.example.empty() ? summary.consequence : summary.example) +
       HeadlineOfStory(anomaly.detail));

@@ -250,6 +250,8 @@ std::string PictureOfAnomaly(const History& history, const std::string& checker,
   const std::string graph = DependencyGraph(detail);
   // The sentences below a graph are the proof.
   if (!graph.empty()) return graph + ResponsesOfAnomaly(detail);
+  if (detail.contains("command"))
+    return StoryOfAnomaly(history, anomaly, context) + ProofOf(anomaly);
   // The proof speaks of events and processes, so it follows among the particulars.
   if (const std::string story = StoryOfAnomaly(history, anomaly, context); !story.empty())
     return DiagramOf(history, checker, anomaly) + story + ResponsesOfAnomaly(detail);

@@ -1,37 +1,17 @@
-// See command_lines.h. harness/controller/driver/command_output.h has the format of the log.
+// See command_lines.h.
 #include "reports/timeline/command_lines.h"
 
-#include <cmath>
-#include <fstream>
-#include <sstream>
+#include <algorithm>
+#include <ranges>
 
 #include "harness/base/format.h"
+#include "harness/record/command_log.h"
 #include "harness/record/recorded_assertion.h"
 #include "harness/record/recorded_command.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 
 namespace cleave {
-namespace {
-
-/// The starts and endings come from the marks, because a full log lacks them.
-void AddOutputOfCommands(const std::filesystem::path& file, std::vector<TimedLine>* lines) {
-  constexpr double kLatestSecond = 1e9;
-  std::ifstream log(file);
-  for (std::string line; std::getline(log, line);) {
-    std::istringstream in(line);
-    double seconds = 0;
-    std::string option, text;
-    if (!(in >> seconds >> option) || !option.ends_with(':')) continue;
-    if (!std::getline(in.ignore(), text) || seconds < 0 || seconds > kLatestSecond) continue;
-    option.pop_back();
-    lines->push_back({std::llround(seconds * 1e9),
-                      ParseLogLine(text).level.value_or(LineKind::kInfo), "--" + option, text,
-                      kCommandsLog});
-  }
-}
-
-}  // namespace
 
 std::vector<TimedLine> LinesOfCommands(const ReportInput& input) {
   const Clock clock(input.history);
@@ -41,9 +21,15 @@ std::vector<TimedLine> LinesOfCommands(const ReportInput& input) {
     lines.push_back({one.began, LineKind::kInfo, one.Option(), "$ " + one.line, kCommandsLog});
     lines.push_back({clock.At(one.at), one.Failed() ? LineKind::kWarning : LineKind::kInfo,
                      one.Option(), "= " + one.Ending(), kCommandsLog});
+    for (const MetRequest& request : one.requests)
+      lines.push_back(
+          {request.time, LineKind::kFault, one.Option(), WithoutBackticks(request.Words())});
   }
-  if (!lines.empty() && !input.run_directory.empty())
-    AddOutputOfCommands(input.run_directory / kCommandsLog, &lines);
+  // The starts and endings come from the marks, because a full log lacks them.
+  for (const PrintedLine& line : PrintedLinesOfRun(input.run_directory)) {
+    lines.push_back({line.time, ParseLogLine(line.text).level.value_or(LineKind::kInfo),
+                     line.option, line.text, kCommandsLog});
+  }
   for (const RecordedAssertion& one : AssertionsOf(input.history)) {
     if (one.news != RecordedAssertion::kFailed) continue;
     std::string text = one.Failure();
@@ -81,6 +67,14 @@ std::string StripOfCommands(const History& history) {
     if (one.news != RecordedAssertion::kFailed || !one.excuse.empty()) continue;
     failures.push_back({{"time", clock.At(one.at)}, {"text", Shorten(one.Name(), 80)}});
   }
+  for (const MarkedCommand& one : commands | std::views::reverse) {
+    for (const MetRequest& request : one.requests) {
+      if (failures.size() < kMostBars)
+        failures.push_back({{"time", request.time}, {"text", Shorten(request.text, 40)}});
+    }
+  }
+  std::sort(failures.begin(), failures.end(),
+            [](const Json& a, const Json& b) { return a["time"] < b["time"]; });
   return Format(
       "<canvas id=\"commands-canvas\" class=\"chart\" role=\"img\" aria-label=\"The starts of your "
       "commands, which the logs below list too\" data-bars=\"{}\" data-failures=\"{}\"></canvas>",

@@ -114,8 +114,20 @@ asio::awaitable<RecordedCommand> CommandStarter::Run(RecordedCommand::Role role,
   end.answers = traffic_.answers() - answers;
   if (end.answers > 0) end.connected = (traffic_.newest_answered() - epoch_).count();
   if (traffic_.answers() == 0 && end.Succeeded()) end.said = command.LastLines();
+  NoteMetRequests(&end);
   setup_.mark(kCommandMark, end.ToJson());
   co_return end;
+}
+
+void CommandStarter::NoteMetRequests(RecordedCommand* end) {
+  constexpr size_t kMostRecorded = 50;
+  std::deque<MetRequest> met = traffic_.TakeMet();
+  for (MetRequest& one : met) one.time -= epoch_.time_since_epoch().count();
+  std::erase_if(met, [end](const MetRequest& one) { return one.time < end->began; });
+  end->met = met.size();
+  while (met.size() > kMostRecorded) met.pop_front();
+  for (MetRequest& one : met) one.text = end->Failed() ? ReadableRequest(one.text) : "";
+  end->requests.assign_range(met);
 }
 
 /// The output ends when all processes are gone, unless they close it themselves.

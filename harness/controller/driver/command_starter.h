@@ -45,6 +45,7 @@ class CommandStarter {
   asio::awaitable<const Node*> ChooseNode();
   asio::awaitable<void> FindPlaces(const Node& chosen, RecordedCommand::Role role);
   asio::awaitable<MayStop> Follow(OwnCommand* command, ScopedFd output, Enough enough);
+  void NoteMetRequests(RecordedCommand* end);
 
   const TestSetup& setup_;
   StoreTraffic& traffic_;

@@ -78,8 +78,8 @@ void StoreTraffic::AtGate(ConnectionGate::Held& held) {
   Watch(*place, count->cookie(), count);
   if (!relayed) return;
   const Place to = *place;
-  lock.unlock();
   if (faults_ == nullptr && !from_loopback_) from_loopback_.emplace();
+  lock.unlock();
   const tcp::endpoint server(to.address, port);
   (faults_ != nullptr ? *faults_ : *from_loopback_)
       .Carry(to.node, ConnectionGate::SparedSocket(), server.data(), server.size(),
@@ -148,6 +148,12 @@ uint64_t StoreTraffic::answers() const {
   uint64_t all = 0;
   for (const auto& [node, counts] : counts_) all += counts.answers;
   return all;
+}
+
+std::deque<MetRequest> StoreTraffic::TakeMet() {
+  const std::lock_guard lock(mutex_);
+  if (faults_ != nullptr) return faults_->TakeMet();
+  return from_loopback_ ? from_loopback_->TakeMet() : std::deque<MetRequest>();
 }
 
 }  // namespace cleave

@@ -49,6 +49,8 @@ class StoreTraffic {
   void Look();
   Counts Of(const std::string& node) const;
   uint64_t answers() const;
+  /// See ClientRelay::TakeMet. It is empty unless a relay carries the connections.
+  std::deque<MetRequest> TakeMet();
   /// When the newest connection that has had an answer was opened.
   std::chrono::steady_clock::time_point newest_answered() const { return newest_answered_; }
 

@@ -193,6 +193,8 @@ class Verdicts(Case):
         said = self.raft(1, "--run", f"URL=http://localhost:$STORE_PORT {LOAD}",
                          "--nemesis", "answer-lost", "--time-limit", "20s")
         self.assertRegex(said, "exited with 3 (during|after) the answer-lost")
+        for text in " ".join(said.split()), self.file("report.html"):
+            self.assertRegex(text, r"n1 got .{0,6}PUT /v1/kv/x \{.*, but the answer was dropped")
 
 
 class Reports(Case):
