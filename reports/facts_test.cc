@@ -1,4 +1,4 @@
-// Tests of the facts that sections derive from a history: the names of faults, recovery, cited
+// Tests of the facts that sections derive from a history: the names of faults, and cited
 // operations.
 #include "reports/facts.h"
 
@@ -23,16 +23,6 @@ TEST(Describe, GroupsFromAScheduleHaveNoShapeName) {
   EXPECT_EQ(
       FirstFault(R"(nemesis: info start-partition {"shape":"groups","groups":[["n1"],["n2"]]})"),
       "partition: n1 | n2");
-}
-
-TEST(Recoveries, AreTheFirstOkOperationsCalledAfterTheHeal) {
-  const History history = ParseNotation(
-      "nemesis: info start-pause null | nemesis: info stop-pause null\n"
-      "p0@n1: r fail | p0@n1: r=1 | p0@n1: r=1 | p1@n2: r fail");
-  const auto nodes = Recoveries(history, Clock(history), FaultSpans(history)).at(0);
-  ASSERT_EQ(nodes.size(), 2u);
-  EXPECT_EQ(nodes[0], std::pair(std::string("n1"), history.times()[1].ret));
-  EXPECT_EQ(nodes[1], std::pair(std::string("n2"), kNoTime));
 }
 
 TEST(OperationAt, FindsACitedOperationByTheEventOfItsInvocation) {

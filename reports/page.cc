@@ -4,6 +4,7 @@
 #include "harness/base/write_file.h"
 #include "harness/history/run_course.h"
 #include "harness/record/directory_record.h"
+#include "harness/record/fault_outages.h"
 #include "reports/banner.h"
 #include "reports/crash_page.h"
 #include "reports/facts.h"
@@ -22,13 +23,11 @@ namespace {
 Json FaultsForPage(const ReportInput& input, const Clock& clock, size_t most) {
   Json faults = Json::array();
   const std::vector<FaultSpan> spans = FaultsAsStruck(input.history);
-  const std::vector<NodeRecoveries> recoveries = Recoveries(input.history, clock, spans);
+  const std::vector<FaultOutage> outages = OutagesOfFaults(input.results, spans);
   for (const size_t i : SelectFaults(input.history, input.results, spans, most)) {
     const FaultSpan& span = spans[i];
     if (NeverStruck(span)) continue;
     const int64_t end = span.healed ? clock.At(span.healed) : clock.end();
-    int64_t recovered = end;  // when the last node answered again
-    for (const auto& [node, time] : recoveries[i]) recovered = std::max(recovered, time);
     faults.push_back({{"fault", span.fault},
                       {"kind", Kind(span.fault)},
                       {"text", Shorten(WithoutBackticks(Describe(span)), 160)},
@@ -38,7 +37,7 @@ Json FaultsForPage(const ReportInput& input, const Clock& clock, size_t most) {
                       {"start", clock.At(span.begun ? span.begun : span.asked)},
                       {"stopped", span.healed ? clock.At(span.stopped) : end},
                       {"end", end},
-                      {"recovered", recovered}});
+                      {"recovered", end + outages[i].recovery.value_or(0)}});
   }
   return faults;
 }

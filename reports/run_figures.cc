@@ -47,6 +47,8 @@ void ReadAvailability(const Json& data, RunFigures* figures) {
   if (asked > 0 && answers >= 0) figures->answers_per_second.push_back(answers / asked * 1000);
   const double share = NumberAt(data, "served-share");
   if (share >= 0) figures->served_share.push_back(share);
+  const double longest = NumberAt(data, "longest-gap-ms");
+  if (longest >= 0) figures->longest_downtime.push_back(longest);
   const Json& latency = At(data, "latency-ms");
   figures->latency = LatencyOf(At(latency, "without-faults"));
   for (const Json& strike : ListAt(data, "faults")) {
@@ -151,6 +153,8 @@ void RunFigures::Add(const RunFigures& more) {
   acknowledged += more.acknowledged;
   AddTo(&answers_per_second, more.answers_per_second);
   AddTo(&served_share, more.served_share);
+  AddTo(&longest_downtime, more.longest_downtime);
+  if (timers.empty()) timers = more.timers;
   AddTo(&latency, more.latency);
   AddTo(&failover_times, more.failover_times);
   AddTo(&failover_losses, more.failover_losses);
@@ -179,6 +183,7 @@ RunFigures FiguresOf(const Judgement& results) {
     if (check.data.contains("lost")) figures.acknowledged += CountAt(check.data, "acknowledged");
   }
   ReadAvailability(results.DataOf("availability"), &figures);
+  figures.timers = ChangedTimersNote(FailoverData(results));
   for (const Json& stored : ListAt(FailoverData(results), "rows")) {
     const Json row = WithoutAmbiguousFigures(stored);
     const double down = NumberAt(row, "writes-down-ms");

@@ -48,6 +48,8 @@ struct RunFigures {
   std::vector<FaultFigures> faults;                      // in the order in which they first struck
   /// Of each failover: the milliseconds without writes, and the lost writes if they were counted.
   std::vector<double> failover_times = {}, failover_losses = {};
+  std::vector<double> longest_downtime = {};  // milliseconds, for each run
+  std::string timers = {};                    // see ChangedTimersNote
 
   void Add(const RunFigures& more);
   const FaultFigures* Find(const std::string& fault) const;

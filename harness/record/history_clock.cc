@@ -53,36 +53,6 @@ std::string Clock::Text(int64_t time) const {
   return text;
 }
 
-// One pass from the end of the history keeps, for each node, the earliest ok return among the later
-// calls.
-std::vector<NodeRecoveries> Recoveries(const History& history, const Clock& clock,
-                                       const std::vector<FaultSpan>& faults) {
-  std::vector<size_t> latest_first;
-  for (size_t i = 0; i < faults.size(); ++i) {
-    if (faults[i].healed) latest_first.push_back(i);
-  }
-  std::sort(latest_first.begin(), latest_first.end(), [&](size_t a, size_t b) {
-    return faults[a].healed.position > faults[b].healed.position;
-  });
-  std::vector<NodeRecoveries> recoveries(faults.size());
-  std::vector<int64_t> first_ok(history.node_names().size(), kNoTime);
-  size_t next = history.operations().size();
-  for (const size_t fault : latest_first) {
-    const Position healed = faults[fault].healed.position;
-    for (; next > 0 && history.operations()[next - 1].call > healed; --next) {
-      const size_t i = next - 1;
-      if (history.operations()[i].outcome != Outcome::kOk) continue;
-      int64_t& best = first_ok[history.nodes()[i]];
-      if (best == kNoTime || clock.Return(i) < best) best = clock.Return(i);
-    }
-    for (size_t node = 1; node < first_ok.size(); ++node) {
-      recoveries[fault].emplace_back(history.node_names()[node], first_ok[node]);
-    }
-    std::sort(recoveries[fault].begin(), recoveries[fault].end());
-  }
-  return recoveries;
-}
-
 std::vector<LeaderNamed> LeadersNamed(const History& history) {
   const Clock clock(history);
   const RunCourse& course = history.course();

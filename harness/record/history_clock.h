@@ -1,8 +1,7 @@
-// When things happened in a recorded history, and how soon its nodes recovered from faults.
+// When things happened in a recorded history, and who led.
 #pragma once
 
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "harness/history/faults/fault_spans.h"
@@ -32,13 +31,6 @@ class Clock {
   bool has_times_ = true;
   int64_t end_ = 0;
 };
-
-/// For each node, when it first answered ok to an operation that was called after the heal; kNoTime
-/// if it never did. Empty if the fault was never healed.
-using NodeRecoveries = std::vector<std::pair<std::string, int64_t>>;
-/// The recoveries from each of `faults`. O(operations + faults × nodes).
-std::vector<NodeRecoveries> Recoveries(const History& history, const Clock& clock,
-                                       const std::vector<FaultSpan>& faults);
 
 /// From this time on, the store named this node as its leader; "": none. Cleave polls the store,
 /// so the time may be late.

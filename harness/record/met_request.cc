@@ -1,5 +1,5 @@
-// See met_request.h. Each reader returns "" for the bytes of another protocol, and accepts a request
-// whose end is missing.
+// See met_request.h. Each reader returns "" for the bytes of another protocol, and accepts a
+// request whose end is missing.
 #include "harness/record/met_request.h"
 
 #include <algorithm>

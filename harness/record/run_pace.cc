@@ -5,6 +5,7 @@
 
 #include "harness/base/json_at.h"
 #include "harness/history/run_course.h"
+#include "harness/record/fault_outages.h"
 #include "harness/record/history_clock.h"
 
 namespace cleave {
@@ -32,7 +33,7 @@ int64_t MarkedTime(const Json& mark, const char* key, int64_t otherwise) {
 
 }  // namespace
 
-Json PaceOfRun(const History& history) {
+Json PaceOfRun(const History& history, const Judgement& judgement) {
   const RunPhases& phases = history.course().phases;
   const int64_t main = phases.main.time, heal = phases.heal.time, done = phases.done.time;
   if (main < 0 || heal < 0 || done < 0) return nullptr;
@@ -43,7 +44,7 @@ Json PaceOfRun(const History& history) {
   const int64_t to = std::max(from, phases.clients_stopped < 0 ? heal : phases.clients_stopped);
 
   const std::vector<FaultSpan>& spans = history.course().faults;
-  const std::vector<NodeRecoveries> recoveries = Recoveries(history, Clock(history), spans);
+  const std::vector<FaultOutage> outages = OutagesOfFaults(judgement, spans);
   PaceSpans in_force, felt;
   uint64_t faults = 0, actions = 0;
   for (size_t i = 0; i < spans.size(); ++i) {
@@ -53,10 +54,9 @@ Json PaceOfRun(const History& history) {
     // A fault at a point is in force only from its strike on.
     if (span.injected.contains("how") && span.effective != true) continue;
     const int64_t begin = span.asked.time + MarkedTime(EvidenceOfPlace(span), "after-ms", 0);
-    int64_t end = span.healed ? span.healed.time : to;
+    const int64_t end = span.healed ? span.healed.time : to;
     in_force.emplace_back(begin, end);
-    for (const auto& [node, time] : recoveries[i]) end = std::max(end, time);
-    felt.emplace_back(begin, end);
+    felt.emplace_back(begin, end + outages[i].recovery.value_or(0));
   }
   const int64_t faulty = CoveredTime(in_force, from, to), unwell = CoveredTime(felt, from, to);
   const std::pair<const char*, int64_t> times[] = {{"start", main},

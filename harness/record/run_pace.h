@@ -3,6 +3,7 @@
 
 #include "harness/base/json.h"
 #include "harness/history/history.h"
+#include "harness/record/results.h"
 
 namespace cleave {
 
@@ -26,6 +27,6 @@ inline constexpr PacePhase kPacePhases[] = {{"start", "starting the servers"},
 
 /// {"faults": N, "actions": N, "ms": {PHASE: MILLISECONDS}}. It counts what took effect. Null
 /// unless the history is that of a run that came to its end.
-Json PaceOfRun(const History& history);
+Json PaceOfRun(const History& history, const Judgement& judgement);
 
 }  // namespace cleave

@@ -271,7 +271,7 @@ Json ResultsJson(const Judgement& judgement, const History& history) {
   if (judgement.left_out) json["left_out"] = ToJson(*judgement.left_out);
   if (judgement.summary) json["summary"] = ToJson(*judgement.summary);
   if (Json events = SequenceEventsOf(history); !events.empty()) json["sequences"] = events;
-  if (Json pace = PaceOfRun(history); !pace.is_null()) json["pace"] = std::move(pace);
+  if (Json pace = PaceOfRun(history, judgement); !pace.is_null()) json["pace"] = std::move(pace);
   return json;
 }
 

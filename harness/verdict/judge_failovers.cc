@@ -229,9 +229,9 @@ std::optional<CheckResult> ResultOfFailovers(const History& history, const TestR
                             Duration(longest->writes.length), NoteOnOutage(*longest, timed));
     result.data["writes-down-ms"] = static_cast<double>(longest->writes.length) / 1e6;
   }
+  const std::vector<std::string> timers = ChangedTimers(options);
+  if (!timers.empty()) result.data["changed-timers"] = timers;
   if (!rows.empty()) {
-    const std::vector<std::string> timers = ChangedTimers(options);
-    if (!timers.empty()) result.data["changed-timers"] = timers;
     if (counted) result.data["lost-writes"] = lost;
     if (lost > 0)
       result.reason += Format(", and {} got lost", NumberOf("acknowledged write", lost));

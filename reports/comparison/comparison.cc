@@ -5,6 +5,7 @@
 #include <cmath>
 #include <set>
 
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/verdict_words.h"
 
@@ -120,14 +121,18 @@ void SeparateSeeds(const std::vector<ComparedRun>& runs, Comparison* comparison)
   }
 }
 
+std::string Rounded(double number) { return Grouped(std::llround(number)); }
+
+enum class Unit : uint8_t { kMilliseconds, kLostWrites, kShare, kPerSecond };
+
 /// "0.31 s" looks shorter than "51 ms", so beside milliseconds it is "310 ms".
-void UseOneUnit(ComparedRow* row) {
-  const auto in_ms = [](const std::string& cell) { return cell.ends_with(" ms"); };
-  if (std::ranges::none_of(row->cells, in_ms)) return;
-  for (size_t i = 0; i < row->cells.size(); ++i) {
-    if (row->sizes[i] >= 0 && !in_ms(row->cells[i]))
-      row->cells[i] = Grouped(std::llround(row->sizes[i])) + " ms";
-  }
+std::string CellOf(double value, Unit unit, double least_of_row) {
+  constexpr double kShortestInSeconds = 99.5;
+  if (value < 0) return "–";
+  if (unit == Unit::kShare) return Percent(value);
+  if (unit != Unit::kMilliseconds) return Rounded(value);
+  const bool beside_ms = least_of_row < kShortestInSeconds && value >= kShortestInSeconds;
+  return beside_ms ? Rounded(value) + " ms" : ShortTime(value);
 }
 
 class Rows {
@@ -146,23 +151,24 @@ class Rows {
     comparison_.rows.push_back(std::move(row));
   }
 
-  /// A row of numbers. `numbers` returns those of a column, and `choose` takes one of them. Less is
-  /// better, unless `most_wins`.
+  /// A row of numbers. `numbers` returns those of a column, and `choose` takes one of them.
   template <class Numbers>
   void Add(const std::string& label, const Numbers& numbers, double (*choose)(std::vector<double>),
-           std::string (*words)(double), bool bars = true, bool most_wins = false) {
-    ComparedRow row{label, {}, {}};
-    std::vector<double> costs;
+           Unit unit = Unit::kMilliseconds) {
+    std::vector<double> values;
+    double least = INFINITY;
     for (const ComparedColumn& column : comparison_.columns) {
-      const std::vector<double> values = numbers(column.figures);
-      const double value = values.empty() ? -1 : choose(values);
-      row.cells.push_back(values.empty() ? "–" : words(value));
-      if (bars) row.sizes.push_back(value);
-      costs.push_back(most_wins ? -value : value);
+      const std::vector<double> own = numbers(column.figures);
+      values.push_back(own.empty() ? -1 : choose(own));
+      if (!own.empty()) least = std::min(least, values.back());
     }
-    if (words == ShortTime) UseOneUnit(&row);
-    const size_t best = std::ranges::min_element(costs) - costs.begin();
-    if (costs.size() > 1 && !std::ranges::contains(row.cells, "–") &&
+    ComparedRow row{label, {}, unit == Unit::kShare ? std::vector<double>() : values};
+    for (const double value : values) row.cells.push_back(CellOf(value, unit, least));
+    const bool most_wins = unit == Unit::kShare || unit == Unit::kPerSecond;
+    const size_t best =
+        (most_wins ? std::ranges::max_element(values) : std::ranges::min_element(values)) -
+        values.begin();
+    if (values.size() > 1 && !std::ranges::contains(values, -1) &&
         std::ranges::count(row.cells, row.cells[best]) == 1) {
       row.best = best;
     }
@@ -177,8 +183,6 @@ double Longest(std::vector<double> values) {
   return *std::max_element(values.begin(), values.end());
 }
 
-std::string Rounded(double number) { return Grouped(std::llround(number)); }
-
 void AddFaultRows(const std::string& name, Rows* rows) {
   const auto of = [&name](const RunFigures& figures) {
     const FaultFigures* fault = figures.Find(name);
@@ -192,19 +196,13 @@ void AddFaultRows(const std::string& name, Rows* rows) {
   });
   const auto unserved = [&](const RunFigures& f) { return of(f).Unserved(); };
   const auto recovery = [&](const RunFigures& f) { return of(f).Recovery(); };
-  rows->Add("downtime, max", unserved, Longest, ShortTime);
-  rows->Add("downtime, median", unserved, MedianOf, ShortTime);
-  rows->Add(
-      "write downtime, max", [&](const RunFigures& f) { return of(f).Unwritten(); }, Longest,
-      ShortTime);
-  rows->Add("recovery time, max", recovery, Longest, ShortTime);
-  rows->Add("recovery time, median", recovery, MedianOf, ShortTime);
-  rows->Add(
-      "median latency", [&](const RunFigures& f) { return of(f).latency.median; }, MedianOf,
-      ShortTime);
-  rows->Add(
-      "p99 latency", [&](const RunFigures& f) { return of(f).latency.slowest; }, MedianOf,
-      ShortTime);
+  rows->Add("downtime, max", unserved, Longest);
+  rows->Add("downtime, median", unserved, MedianOf);
+  rows->Add("write downtime, max", [&](const RunFigures& f) { return of(f).Unwritten(); }, Longest);
+  rows->Add("recovery time, max", recovery, Longest);
+  rows->Add("recovery time, median", recovery, MedianOf);
+  rows->Add("median latency", [&](const RunFigures& f) { return of(f).latency.median; }, MedianOf);
+  rows->Add("p99 latency", [&](const RunFigures& f) { return of(f).latency.slowest; }, MedianOf);
 }
 
 void AddDowntimeRow(const std::string& name, Rows* rows) {
@@ -220,10 +218,10 @@ void AddFailoverRows(Rows* rows) {
   const auto losses = [](const RunFigures& f) { return f.failover_losses; };
   rows->Title("Failovers");
   rows->Add("measured", [](const RunFigures& f) { return Grouped(f.failover_times.size()); });
-  rows->Add("writes down (RTO), max", times, Longest, ShortTime);
-  rows->Add("writes down (RTO), median", times, MedianOf, ShortTime);
-  rows->Add("writes lost (RPO), max", losses, Longest, Rounded);
-  rows->Add("writes lost (RPO), median", losses, MedianOf, Rounded);
+  rows->Add("writes down (RTO), max", times, Longest);
+  rows->Add("writes down (RTO), median", times, MedianOf);
+  rows->Add("writes lost (RPO), max", losses, Longest, Unit::kLostWrites);
+  rows->Add("writes lost (RPO), median", losses, MedianOf, Unit::kLostWrites);
 }
 
 void AddRows(Comparison* comparison, bool brief) {
@@ -244,17 +242,15 @@ void AddRows(Comparison* comparison, bool brief) {
   rows.Add("strongest consistency that held", LevelWords);
   rows.Add("lost or wrong", WrongWords);
   rows.Add(
-      "availability", [](const RunFigures& f) { return f.served_share; }, MedianOf, Percent, false,
-      true);
+      "availability", [](const RunFigures& f) { return f.served_share; }, MedianOf, Unit::kShare);
   rows.Add(
       "throughput (ops/s)", [](const RunFigures& f) { return f.answers_per_second; }, MedianOf,
-      Rounded, true, true);
+      Unit::kPerSecond);
+  rows.Add("longest downtime", [](const RunFigures& f) { return f.longest_downtime; }, Longest);
   if (failovers) AddFailoverRows(&rows);
   rows.Title("Without faults");
-  rows.Add(
-      "median latency", [](const RunFigures& f) { return f.latency.median; }, MedianOf, ShortTime);
-  rows.Add(
-      "p99 latency", [](const RunFigures& f) { return f.latency.slowest; }, MedianOf, ShortTime);
+  rows.Add("median latency", [](const RunFigures& f) { return f.latency.median; }, MedianOf);
+  rows.Add("p99 latency", [](const RunFigures& f) { return f.latency.slowest; }, MedianOf);
   if (brief && !faults.empty()) rows.Title("Longest downtime during");
   for (const std::string& fault : faults) (brief ? AddDowntimeRow : AddFaultRows)(fault, &rows);
   if (shared) {
@@ -282,6 +278,12 @@ Comparison Compare(const std::vector<ComparedRun>& runs, bool brief) {
   for (ComparedColumn& column : comparison.columns) {
     for (const size_t run : column.runs) column.figures.Add(FiguresOf(runs[run].results));
   }
+  std::set<std::string> timers;
+  for (const ComparedColumn& column : comparison.columns) {
+    if (column.figures.timers.empty()) continue;
+    timers.insert(Format("{} was {}.", runs[column.runs[0]].test.target, column.figures.timers));
+  }
+  comparison.notes.append_range(timers);
   AddRows(&comparison, brief);
   return comparison;
 }

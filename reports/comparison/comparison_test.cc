@@ -78,6 +78,15 @@ TEST(Comparison, ARowHasOneUnitAndNamesTheColumnThatDidBetter) {
   EXPECT_EQ(row("availability").best, std::nullopt);
 }
 
+TEST(Comparison, NamesTheTimersThatAreNotTheStoresOwn) {
+  ComparedRun etcd = MakeRun("etcd");
+  etcd.results.results.push_back(
+      {.checker = "failovers",
+       .data = {{"changed-timers", {"election-timeout 500 (default 1000)"}}}});
+  EXPECT_THAT(Compare({MakeRun("raft"), etcd}).notes,
+              ElementsAre("etcd was measured with election-timeout 500 (default 1000)."));
+}
+
 TEST(Comparison, ColumnsThatDoNotFitFollowBelow) {
   std::vector<ComparedRun> runs;
   for (const char* target : {"a", "b", "c", "d", "e", "f"}) {

@@ -38,13 +38,15 @@ struct Bar {
   int width() const { return WidthOf(label) + 34; }
 };
 
-std::string WordsOfValues(const History& history, const std::vector<ValueId>& values) {
+std::string WordsOfValues(const History& history, const RegisterValues& span) {
   constexpr size_t kMostNamed = 4;
+  const std::vector<ValueId>& values = span.values;
   if (values.size() > kMostNamed) return "one of " + Grouped(values.size()) + " values";
   std::vector<std::string> words;
   words.reserve(values.size());
   for (const ValueId value : values) words.push_back(history.values().ToShortText(value));
-  return Printable(Shorten((values.size() == 1 ? "only " : "") + Join(words, " or "), kMostLabel));
+  if (span.or_newer) words.emplace_back("newer");
+  return Printable(Shorten((words.size() == 1 ? "only " : "") + Join(words, " or "), kMostLabel));
 }
 
 /// The words for each time between two events that the diagram's even steps would belie, by the
@@ -141,7 +143,7 @@ class Diagram {
       x_[i] = x_[i - 1] + (gap == gaps_.end() ? kGap : WidthOf(gap->second) + 14);
       for (const RegisterValues& span : notes_.values) {
         if (span.to != positions_[i]) continue;
-        x_[i] = std::max(x_[i], At(span.from) + WidthOf(WordsOfValues(history_, span.values)) + 12);
+        x_[i] = std::max(x_[i], At(span.from) + WidthOf(WordsOfValues(history_, span)) + 12);
       }
       for (const Bar& bar : bars_) {
         if (bar.ret == positions_[i]) x_[i] = std::max(x_[i], At(bar.call) + bar.width());
@@ -315,7 +317,7 @@ class Diagram {
           std::to_string(kValuesHeight) + "\"" + kOutline + "/>" +
           // The last span ends with the wrong operation, so its words stand below that.
           Text("held", std::max(left, &span == &notes_.values.back() ? LeftOfLastWords() : 0) + 6,
-               y + 15, WordsOfValues(history_, span.values)) +
+               y + 15, WordsOfValues(history_, span)) +
           "</g>";
     }
     return svg;
@@ -323,7 +325,7 @@ class Diagram {
   int LeftOfLastWords() const {
     const RegisterValues& last = notes_.values.back();
     const auto wrong = std::ranges::find(bars_, last.to, &Bar::ret);
-    const int room = WidthOf(WordsOfValues(history_, last.values)) + 12;
+    const int room = WidthOf(WordsOfValues(history_, last)) + 12;
     return std::min(wrong == bars_.end() ? 0 : At(wrong->call), At(last.to) - room);
   }
 

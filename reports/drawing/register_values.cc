@@ -61,6 +61,20 @@ bool AddReachableStates(const History& history, const std::vector<Operation>& op
   return open.empty();
 }
 
+/// The first call of a write that is not among `operations`, and that may have come after one.
+Position FirstOtherWrite(const History& history, std::span<const uint32_t> operations) {
+  const auto all = history.operations();
+  const Operation& first = all[std::ranges::min(operations)];
+  for (uint32_t i = 0; i < all.size(); ++i) {
+    const Operation& op = all[i];
+    const bool writes = op.function != kRead && op.outcome != Outcome::kFail;
+    if (writes && op.key == first.key && op.ret > first.call &&
+        !std::ranges::contains(operations, i))
+      return op.call;
+  }
+  return kNever;
+}
+
 }  // namespace
 
 std::vector<RegisterValues> ValuesOfRegister(const History& history,
@@ -79,7 +93,11 @@ std::vector<RegisterValues> ValuesOfRegister(const History& history,
       const uint32_t bit = 1U << (ends - ops.begin());
       std::erase_if(states, [bit](const RegisterState& state) { return (state.first & bit) == 0; });
     }
-    if (now == history.operations()[wrong].ret && states.empty()) return spans;
+    if (now == history.operations()[wrong].ret && states.empty()) {
+      const Position other = FirstOtherWrite(history, operations);
+      for (RegisterValues& span : spans) span.or_newer = other < span.to;
+      return spans;
+    }
     if (states.empty() || !AddReachableStates(history, ops, now, &states)) break;
     std::set<ValueId> held;
     for (const RegisterState& state : states) held.insert(state.second);

@@ -12,6 +12,7 @@ namespace cleave {
 struct RegisterValues {
   Position from = 0, to = 0;
   std::vector<ValueId> values;
+  bool or_newer = false;  // Writes that the proof leaves out may have followed them.
 };
 
 /// Begins once the operations have settled the value, and ends when `wrong` returns. It is empty

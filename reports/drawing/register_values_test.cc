@@ -94,5 +94,13 @@ TEST(RegisterValues, FollowACasAndAnOpenWriteButNoSet) {
   EXPECT_TRUE(ValuesOfRegister(set, std::span(all).first(2), 1).empty());
 }
 
+TEST(RegisterValues, MayBeNewerOnceAWriteOutsideOfTheProofWasCalled) {
+  const History history = ParseNotation("p0: w1 ok | p0: w2 ok | p0: w3 ok | p2: r=1");
+  const std::vector<RegisterValues> spans = ValuesOfRegister(history, std::array{0U, 1U, 3U}, 3);
+  ASSERT_EQ(spans.size(), 3u);
+  EXPECT_FALSE(spans[1].or_newer);
+  EXPECT_TRUE(spans[2].or_newer);
+}
+
 }  // namespace
 }  // namespace cleave

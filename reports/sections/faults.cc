@@ -1,8 +1,12 @@
 // The section "Faults" is one table of all injected faults and what they did. The section "Schedule
 // and saved data" has what repeats them.
+#include <cmath>
+
+#include "harness/base/format.h"
 #include "harness/base/words.h"
 #include "harness/history/run_course.h"
 #include "harness/record/data_folder.h"
+#include "harness/record/fault_outages.h"
 #include "reports/facts.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
@@ -33,43 +37,39 @@ std::string Effect(const FaultSpan& fault) {
 
 /// The slowest node to recover, and the nodes that never answered again.
 /// `next` is the time of the first fault that began after its healing.
-std::string RecoveryText(const FaultSpan& fault, const NodeRecoveries& nodes, const Clock& clock,
-                         int64_t next, bool overlapped) {
+std::string RecoveryText(const FaultSpan& fault, const FaultOutage& outage, int64_t next) {
   if (!fault.healed) return fault.refused ? "" : Span("mark bad", "✕ never healed");
-  int64_t slowest = kNoTime;
-  std::string who, never;
-  for (const auto& [node, time] : nodes) {
-    if (time == kNoTime) {
-      never += (never.empty() ? "" : ", ") + node;
-    } else if (time > slowest) {
-      slowest = time;
-      who = node;
-    }
+  std::vector<std::string> parts;
+  if (outage.recovery) {
+    const bool shared = !outage.alone || next < fault.healed.time + *outage.recovery;
+    parts.push_back(Format("{}{}{}", ShortTime(static_cast<double>(*outage.recovery) / 1e6),
+                           shared ? " *" : "",
+                           outage.slowest.empty() ? "" : Format(" ({} last)", outage.slowest)));
   }
-  std::string text;
-  if (slowest != kNoTime) {
-    text = clock.has_times() ? Duration(slowest - clock.At(fault.healed)) : clock.Text(slowest);
-    text += (overlapped || next < slowest ? " * (" : " (") + who + " last)";
-  }
-  if (!never.empty()) text += (text.empty() ? "" : "; ") + ("no answer: " + never);
-  return Escape(text);
+  if (!outage.silent.empty()) parts.push_back(Format("no later answer: {}", Join(outage.silent)));
+  return Escape(Join(parts, "; "));
 }
 
-/// The figures of the availability checker, by the event at which each fault began.
-std::map<uint64_t, const Json*> OutagesOf(const Judgement& results) {
-  std::map<uint64_t, const Json*> outages;
-  for (const Json& fault : ListAt(results.DataOf("availability"), "faults")) {
-    outages[CountAt(fault, "event")] = &fault;
-  }
-  return outages;
+std::string OutageCell(const FaultOutage& outage, std::optional<int64_t> time) {
+  if (!time) return "";
+  return Span("mark", ShortTime(static_cast<double>(*time) / 1e6) + (outage.alone ? "" : " *"));
 }
 
-std::string OutageCell(const Json& outage, const char* figure) {
-  if (!At(outage, figure).is_number() || !At(outage, "longest-gap-ms").is_number()) return "";
-  const char* shared = At(outage, "alone") == false ? " *" : "";
-  // Among overlapping faults the two figures have different ends, but no answer means no write.
-  const Json& longest = std::max(At(outage, figure), At(outage, "longest-gap-ms"));
-  return Span("mark", ShortTime(longest.get<double>()) + shared);
+/// What the rows do not show: an outage between the faults, and the timers behind their figures.
+std::string NotesOnOutages(const ReportInput& input, const std::vector<FaultOutage>& outages) {
+  constexpr double kNoticeableMs = 100;
+  const RunFigures figures = FiguresOf(input.results);
+  std::string html;
+  const auto longest = std::ranges::max(outages, {}, &FaultOutage::downtime).downtime.value_or(0);
+  for (const double ms : figures.longest_downtime) {
+    if (ms < static_cast<double>(longest) / 1e6 + kNoticeableMs) continue;
+    const auto begin = input.results.DataOf("availability").value("gap-begins-ms", 0.0) * 1e6;
+    html += Format("<p>The longest downtime of the run is in no row: {}, from {} on.</p>",
+                   ShortTime(ms), LinkToMoment(Clock(input.history), std::llround(begin)));
+  }
+  if (!figures.timers.empty())
+    html += Format("<p>These figures were {}.</p>", Escape(figures.timers));
+  return html;
 }
 
 /// A store that nobody asks has no downtime.
@@ -158,36 +158,26 @@ std::string Planned(const Json& schedule) {
 std::string RenderFaults(const ReportInput& input) {
   const Clock clock(input.history);
   const std::vector<FaultSpan> faults = FaultsAsStruck(input.history);
-  const std::vector<NodeRecoveries> recoveries = Recoveries(input.history, clock, faults);
-  const std::map<uint64_t, const Json*> outages = OutagesOf(input.results);
-  const Json no_outage;
+  const std::vector<FaultOutage> outages = OutagesOfFaults(input.results, faults);
   const int64_t stopped = input.history.course().phases.clients_stopped;
   const int64_t clients_stopped = stopped == kNoTime ? INT64_MAX : clock.At({0, stopped});
   std::vector<Row> rows;
   for (const size_t i : SelectFaults(input.history, input.results, faults, kMostTableRows)) {
     const FaultSpan& fault = faults[i];
     const int64_t began = clock.At(fault.asked);
-    // A power loss is dated to before the event that the checker knows it by.
-    const auto next = outages.lower_bound(fault.asked.position);
-    const auto own = std::find_if(next, outages.end(), [&fault](const auto& one) {
-      return one.first > fault.last() || TextAt(*one.second, "fault") == fault.fault;
-    });
-    const bool measured = own != outages.end() && own->first <= fault.last();
-    const Json& outage = measured ? *own->second : no_outage;
+    const FaultOutage& outage = outages[i];
     const auto later = std::find_if(faults.begin() + std::ptrdiff_t(i), faults.end(), [&](auto& f) {
       return !f.refused && f.asked.position > fault.last();
     });
     const std::string recovery =
-        RecoveryText(fault, recoveries[i], clock,
-                     later == faults.end() ? INT64_MAX : clock.At(later->asked),
-                     At(outage, "alone") == false);
+        RecoveryText(fault, outage, later == faults.end() ? INT64_MAX : clock.At(later->asked));
     rows.push_back({LinkToMoment(clock, began),
                     "<span class=\"chip " + Kind(fault.fault) + "\">" +
                         WithCode(Shorten(Describe(fault), 320)) + "</span>",
                     Labelled("Lasted", LengthCell(fault, clock, clients_stopped)),
                     EffectWithEvidence(fault),
-                    Labelled("Downtime", OutageCell(outage, "longest-gap-ms")),
-                    Labelled("Writes down", OutageCell(outage, "write-gap-ms")),
+                    Labelled("Downtime", OutageCell(outage, outage.downtime)),
+                    Labelled("Writes down", OutageCell(outage, outage.write_downtime)),
                     Labelled("Recovery time", recovery), Destroyed(fault)});
   }
   if (rows.empty()) return "";  // The banner says that there was none.
@@ -198,9 +188,11 @@ std::string RenderFaults(const ReportInput& input) {
          AsCards(TableOfKnown({"Injected", "Fault", "Lasted", "Effect", "Downtime", "Writes down",
                                "Recovery time", "Damage"},
                               rows,
-                              "Downtime: the longest time without any answer, also after healing. "
+                              "Lasted: until the healing began. Downtime: the longest time without "
+                              "any answer, also after healing. Writes down: the same for writes. "
                               "Recovery time: from healing until every node had answered. "
-                              "*: another fault was active in that time."));
+                              "*: another fault was active in that time.")) +
+         NotesOnOutages(input, outages);
 }
 
 std::string RenderKeptFiles(const ReportInput& input) {

@@ -24,7 +24,8 @@ std::string WhoLedThen(const std::vector<LeaderNamed>& leaders, int64_t time) {
 std::string StateOfFault(const FaultSpan& fault, const Clock& clock, int64_t moment) {
   const bool over = fault.healed && clock.At(fault.healed) <= moment;
   const bool ending = fault.stopped && clock.At(fault.stopped) <= moment;
-  return over     ? Format("until {}", clock.Text(clock.At(fault.healed)))
+  return over     ? Format("until {}",
+                           clock.Text(clock.At(fault.stopped ? fault.stopped : fault.healed)))
          : ending ? "being healed at the violation"
                   : "still active at the violation";
 }

@@ -7,6 +7,7 @@
 
 #include "harness/base/random.h"
 #include "harness/history/notation.h"
+#include "harness/record/fault_outages.h"
 #include "harness/verdict/judge.h"
 #include "reports/html.h"
 #include "reports/run_figures.h"
@@ -212,6 +213,24 @@ void ExpectStatistics(const PlainRun& run, std::string html, const std::string& 
   }
 }
 
+/// The table of a report, the comparison and the run's pace must not differ.
+void ExpectSameOutages(const History& history, const Judgement& results) {
+  const RunFigures figures = FiguresOf(results);
+  const std::vector<FaultSpan>& faults = history.course().faults;
+  const std::vector<FaultOutage> outages = OutagesOfFaults(results, faults);
+  std::map<std::string, size_t> seen;
+  for (size_t i = 0; i < faults.size(); ++i) {
+    const StrikeFigures& strike =
+        figures.Find(faults[i].fault)->strikes.at(seen[faults[i].fault]++);
+    EXPECT_EQ(outages[i].downtime, std::llround(strike.unserved * 1e6));
+    if (strike.recovery < 0) {
+      EXPECT_FALSE(outages[i].silent.empty());
+    } else {
+      EXPECT_EQ(outages[i].recovery, std::llround(strike.recovery * 1e6));
+    }
+  }
+}
+
 Json ResultsOfFigures(const History& history) {
   return ResultsJson(Judge(history, JudgesOf({"stats", "availability"}, {})), history);
 }
@@ -230,7 +249,12 @@ TEST(Figures, AgreeWithTheirDefinitionsOnRandomHistories) {
         run.calls, [&](const Call& c) { return c.answer() && c.ret <= run.end; });
     EXPECT_NEAR(figures.answers_per_second.at(0), 1000.0 * answers / (run.end - run.begin), 1e-6);
     EXPECT_NEAR(figures.served_share.at(0), run.Availability(), 1e-9);
+    int64_t longest = 0;
+    for (const auto& [from, to] : run.Silences(run.begin, run.end))
+      longest = std::max(longest, to - from);
+    EXPECT_EQ(figures.longest_downtime.at(0), longest);
     ExpectFaults(run, figures);
+    ExpectSameOutages(history, JudgementFromJson(results));
     for (const char* type : {"ok", "fail", "info"}) {
       EXPECT_EQ(results["counts"][type], std::ranges::count(run.calls, type, &Call::type));
     }

@@ -241,7 +241,10 @@ std::string TrendPage(std::vector<TrendNight> nights, size_t left_out) {
       "id=\"grid\"><h2>Tests and nights</h2>{}</section><section id=\"tests\"><h2>By test</h2><p "
       "class=\"quiet\">The bars of the failure rate show its 95 % confidence interval. It includes "
       "known failures, but no runs without a verdict. Times are medians over the runs of a suite "
-      "run, with bars between the quartiles.</p>{}</section><section "
+      "run, with bars between the quartiles. A run's recovery time is its longest one, from the "
+      "end "
+      "of a fault until every node had answered. Its latency is that of all successful operations, "
+      "also under faults. Its RTO and RPO are those of its worst failover.</p>{}</section><section "
       "id=\"nights\"><h2>Nights</h2>{}</section>",
       VerdictName(last.verdict),
       Escape(Format("{} · {}", frame.title, CountOf(nights.size(), "suite run"))),

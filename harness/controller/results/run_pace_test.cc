@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "checkers/run/run_checkers.h"
 #include "harness/history/reader.h"
 
 namespace cleave {
@@ -11,6 +12,11 @@ namespace {
 std::string PaceEvent(int ms, const char* who, const char* type, const char* f, const char* value) {
   return R"({"time":)" + std::to_string(ms) + R"(000000,"process":)" + who + R"(,"type":")" + type +
          R"(","f":")" + f + R"(","node":"n1","value":)" + value + "}\n";
+}
+
+Json PaceOfEvents(const std::string& text) {
+  const History history = ReadHistoryText(text, "history.jsonl");
+  return PaceOfRun(history, {.results = {CheckAvailability(history, {})}});
 }
 
 TEST(RunPace, ThePhasesShareTheWholeRun) {
@@ -27,9 +33,9 @@ TEST(RunPace, ThePhasesShareTheWholeRun) {
       nemesis(505, "phase", R"({"phase":"heal","ballast-ms":30,"clients-stopped-ms":500})") +
       nemesis(511, "phase", R"({"phase":"recovery"})") +
       nemesis(518, "phase", R"({"phase":"final"})");
-  EXPECT_TRUE(PaceOfRun(ReadHistoryText(text, "history.jsonl")).is_null());
+  EXPECT_TRUE(PaceOfEvents(text).is_null());
   const std::string done = nemesis(535, "phase", R"({"phase":"done","stop-ms":9})");
-  EXPECT_EQ(PaceOfRun(ReadHistoryText(text + done, "history.jsonl")),
+  EXPECT_EQ(PaceOfEvents(text + done),
             ParseJson(R"({"faults": 1, "actions": 0, "ms": {"start": 100, "ballast": 30,
               "faults": 100, "outage": 70, "calm": 200, "answers": 5, "heal": 6, "recovery": 7,
               "final": 8, "stop": 9}})"));
