@@ -168,6 +168,11 @@ void ExploreQueue::Finished(size_t place, bool repeated) {
   if (repeated) test_.search->LearnFromShrinking(run);
   errors_ = run.status == RunStatus::kError ? errors_ + 1 : 0;
   FollowUp(place);
+  night_.tests[index_].explore.ended_early = !Useless() ? ""
+                                             : !found_  ? "its environment kept failing"
+                                             : test_.first_only
+                                                 ? "--first asks for one finding"
+                                                 : "it had found the expected anomaly";
 }
 
 void ExploreQueue::FollowUp(size_t place) {

@@ -70,6 +70,21 @@ TEST_F(ShrinkingInASearch, AFindingOfASlowStoreGetsTimeForSixRuns) {
   EXPECT_EQ(seconds_, 480);
 }
 
+TEST_F(ShrinkingInASearch, AStoredSearchSaysWhyItHasEndedEarly) {
+  test_.first_only = true;
+  Night night = PlanNight(suite_, "1");
+  ExploreQueue queue(suite_, 0, test_.explore, nullptr, &night);
+  for (const RunStatus status : {RunStatus::kPassed, RunStatus::kFailed}) {
+    EXPECT_EQ(NightFromJson(ToJson(night)).tests[0].explore.ended_early, "");
+    NightRun& run = night.runs.emplace_back();
+    run.test = "t";
+    run.status = status;
+    queue.Finished(night.runs.size() - 1, false);
+  }
+  EXPECT_EQ(NightFromJson(ToJson(night)).tests[0].explore.ended_early,
+            "--first asks for one finding");
+}
+
 TEST_F(ShrinkingInASearch, ItWaitsUntilEverySequenceHasRun) {
   search_->surveys = true;
   Night night = PlanNight(suite_, "1");

@@ -94,6 +94,10 @@ std::string NightBanner(const NightDigest& digest) {
   }
   const std::string covered = digest.tests.size() == 1 ? CoverageSentence(digest.tests[0]) : "";
   if (!covered.empty()) html += Format("<p>{}</p>", covered);
+  if (!covered.empty() && !night.tests[0].explore.ended_early.empty()) {
+    html += Format("<p>The search ended after {}, because {}.</p>",
+                   CountOf(night.runs.size(), "run"), Escape(night.tests[0].explore.ended_early));
+  }
   double seconds = 0;
   for (const NightRun& run : night.runs) seconds += run.first.seconds;
   const auto count = [](size_t number, const std::string& noun) {

@@ -238,6 +238,8 @@ Json ToJson(const Night& night) {
     if (!test.control_of.empty()) tests.back()["control_of"] = test.control_of;
     if (!test.notes.empty()) tests.back()["notes"] = test.notes;
     if (!test.explore.shrinks) tests.back()["explore"]["shrinks"] = false;
+    if (!test.explore.ended_early.empty())
+      tests.back()["explore"]["ended_early"] = test.explore.ended_early;
     if (night.past.contains(test.name)) tests.back()["past"] = ToJson(night.past.at(test.name));
   }
   std::set<std::string_view> tonight;
@@ -297,6 +299,7 @@ Night NightFromJson(Json stored) {
         MissingFaultsFromJson(At(test.at("explore"), "impossible"));
     ExplorationMembers(night.tests.back().explore, OutOf(test.at("explore")));
     night.tests.back().explore.shrinks = test.at("explore").value("shrinks", true);
+    night.tests.back().explore.ended_early = TextAt(test.at("explore"), "ended_early");
   }
   return night;
 }

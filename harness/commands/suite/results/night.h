@@ -81,6 +81,7 @@ struct Exploration {
   std::map<std::string, std::string> space = {};
   bool shrinks = true;  // false with --shrink-budget 0
   std::vector<MissingFault> impossible = {};
+  std::string ended_early = {};  // why it has not used its budget, as a clause; "": it has
 };
 
 struct NightRun {
