@@ -88,9 +88,9 @@ std::string CommandsOfCrashes(const ReportInput& input) {
   if (!AnomaliesOf(input.results).empty() && !input.run_directory.empty()) {
     const auto next =
         NextCommands(command.empty() ? "cleave" : command[0], ShortPath(input.run_directory));
-    html =
-        Format("<h3>Check the failed states again</h3><div class=\"command\"><pre>{}</pre></div>",
-               Escape(next.front().second));
+    html = Format(
+        "<h3>Check the failed states again</h3><ul class=\"next\"><li>{}<code>{}</code></li></ul>",
+        Span("quiet", next.front().first), Escape(next.front().second));
   }
   return Format("{}<h3>Run the whole test again</h3><div class=\"command\"><pre>{}</pre></div>",
                 html, Escape(CommandLine(command)));

@@ -1,5 +1,5 @@
-// What every page has: the switch between light and dark, a button that copies each command,
-// links into folded parts, the view of wide diagrams, and the filter of a list of tests.
+// What every page has: the switch between light and dark, commands that follow a moved folder, a button that copies
+// each of them, links into folded parts, the view of wide diagrams, and the filter of a list of tests.
 const themeButton = document.getElementById('theme');
 themeButton.hidden = false;
 // The next page begins with the same theme, unless the browser forbids storage.
@@ -21,13 +21,58 @@ themeButton.addEventListener('click', () => {
   withStorage(storage => storage.setItem('cleave-theme', dataset.theme));
 });
 
+const shellWord = word => /^[\w./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+// The whole path of the program was that of another checkout.
+const fromAnyCheckout = command => command.replace(/^(\/\S*|'\/[^']*')/, 'cleave');
+
+// A page cannot follow the link `latest`, which will lead to another run soon. So this puts the
+// run's own name there. The link of a whole store also skips the folder of the run's workload.
+const withoutLatest = (here, written) => {
+  const parts = here.split('/'), link = parts.lastIndexOf('latest'), rest = parts.slice(link + 1);
+  const names = written.split('/'), [folder, run] = ['', ...names].slice(names.length - rest.length - 1);
+  if (link < 0 || !/^\d{8}T/.test(run)) return here;
+  const skipped = rest.length === 0 && folder && parts[link - 1] !== folder ? [folder] : [];
+  return [...parts.slice(0, link), ...skipped, run, ...rest].join('/');
+};
+
+// People move and copy a run after its report was written. The page lies in the run's directory.
+const followMovedRun = () => {
+  const commands = [...document.querySelectorAll('.next code')], name = '/report.html';
+  if (commands.length === 0) return;
+  if (location.protocol !== 'file:') {  // A URL does not tell where the run lies.
+    const textContent = 'These commands name the folder in which the run was written. ' +
+        'If it is no longer there, download its folder, and name that instead.';
+    const note = Object.assign(document.createElement('p'), {className: 'quiet', textContent});
+    document.querySelector('.next').after(note);
+    return;
+  }
+  if (!location.pathname.endsWith(name)) return;
+  const written = commands[0].textContent.replace(/^.*? replay /, '');
+  const path = written.replace(/^'(.*)'$/, '$1').replaceAll("'\\''", "'");
+  const here = withoutLatest(decodeURIComponent(location.pathname).slice(0, -name.length), path);
+  if (('/' + here).endsWith('/' + path)) return;
+  for (const code of commands) {
+    const at = code.textContent.lastIndexOf(' ' + written) + 1;
+    code.textContent =
+        fromAnyCheckout(code.textContent.slice(0, at)) + shellWord(here) + code.textContent.slice(at + written.length);
+  }
+};
+followMovedRun();
+
+// The command of a shrunk failure names a schedule, which has moved with the page.
+for (const source of location.protocol === 'file:' ? document.querySelectorAll('pre[data-schedule]') : []) {
+  const path = decodeURIComponent(new URL(source.dataset.schedule, location.href).pathname);
+  const [option, word] = source.textContent.match(/ --schedule ((?:'[^']*'|\\'|[^\s'])+)/) ?? [];
+  if (!option || ('/' + path).endsWith('/' + word.replaceAll("'", ''))) continue;
+  source.textContent = fromAnyCheckout(source.textContent).replace(option, () => ` --schedule ${shellWord(path)}`);
+}
+
 // A browser would break a line after the dashes of an option.
 const keepWordsWhole = source => source.replaceChildren(...source.textContent.split(/(\s+)/).map(
     (text, place) => place % 2 ? text : Object.assign(document.createElement('span'), {textContent: text})));
 
 for (const source of document.querySelectorAll('.command pre, .next code')) {
   keepWordsWhole(source);
-  source.addEventListener('change', () => keepWordsWhole(source));
   const button = document.createElement('button');
   Object.assign(button, {type: 'button', className: 'button copy', textContent: 'Copy'});
   source.after(button);

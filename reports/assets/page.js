@@ -329,49 +329,12 @@ const showCrash = () => {
   quote.scrollTop = quote.scrollHeight * (at < 0 ? 1 : at / lines.length);
 };
 
-// A page cannot follow the link `latest`, which will lead to another run soon. So this puts the
-// run's own name there. The link of a whole store also skips the folder of the run's workload.
-const withoutLatest = (here, written) => {
-  const parts = here.split('/'), link = parts.lastIndexOf('latest'), rest = parts.slice(link + 1);
-  const names = written.split('/'), [folder, run] = ['', ...names].slice(names.length - rest.length - 1);
-  if (link < 0 || !/^\d{8}T/.test(run)) return here;
-  const skipped = rest.length === 0 && folder && parts[link - 1] !== folder ? [folder] : [];
-  return [...parts.slice(0, link), ...skipped, run, ...rest].join('/');
-};
-
-// People move and copy a run after its report was written. The page lies in the run's directory.
-const followMovedRun = () => {
-  const commands = [...document.querySelectorAll('.next code')], name = '/report.html';
-  if (commands.length === 0) return;
-  if (location.protocol !== 'file:') {  // A URL does not tell where the run lies.
-    const textContent = 'These commands name the folder in which the run was written. ' +
-        'If it is no longer there, download its folder, and name that instead.';
-    const note = Object.assign(document.createElement('p'), {className: 'quiet', textContent});
-    document.querySelector('.next').after(note);
-    return;
-  }
-  if (!location.pathname.endsWith(name)) return;
-  const written = commands[0].textContent.replace(/^.*? replay /, '');
-  const path = written.replace(/^'(.*)'$/, '$1').replaceAll("'\\''", "'");
-  const here = withoutLatest(decodeURIComponent(location.pathname).slice(0, -name.length), path);
-  if (('/' + here).endsWith('/' + path)) return;
-  const quoted = /^[\w./-]+$/.test(here) ? here : `'${here.replaceAll("'", "'\\''")}'`;
-  for (const code of commands) {
-    const at = code.textContent.lastIndexOf(' ' + written) + 1;
-    // The whole path of the program was that of another checkout.
-    const start = code.textContent.slice(0, at).replace(/^'?\/.*( \w+ )$/, 'cleave$1');
-    code.textContent = start + quoted + code.textContent.slice(at + written.length);
-    code.dispatchEvent(new Event('change'));  // see frame.js
-  }
-};
-
 const start = async () => {
   const began = performance.now(), root = document.documentElement;
   readPalette();
   startTheme();
   showCrash();
   try {
-    followMovedRun();
     await loadColumns();
     startTimeline();
     startCharts();

@@ -37,10 +37,10 @@ std::string ShrinkRecipe(const Json& result) {
   std::string steps;
   for (const Json& step : result["steps"])
     steps += Format("<li>{}</li>", Escape(step.get<std::string>()));
-  const auto box = [](const std::string& text) {
+  const auto box = [](const std::string& text, const char* attributes = "") {
     return Format(
-        "<div class=\"night\"><div class=\"command\"><pre tabindex=\"0\">{}</pre></div></div>",
-        Escape(text));
+        "<div class=\"night\"><div class=\"command\"><pre tabindex=\"0\"{}>{}</pre></div></div>",
+        attributes, Escape(text));
   };
   return Format(
       "{}<h4>Command</h4>{}<h4>Row for a suite</h4>{}<p class=\"quiet\">Put <a "
@@ -48,7 +48,8 @@ std::string ShrinkRecipe(const Json& result) {
       "the folder in which <code>cleave shrink</code> ran. Once the bug is fixed, remove "
       "<code>expect</code>.</p>",
       steps.empty() ? "<p>The failure needs no fault.</p>" : Format("<ol>{}</ol>", steps),
-      box(TextAt(result, "command")), box(DumpJson(result["row"])));
+      box(TextAt(result, "command"), " data-schedule=\"schedule.json\""),
+      box(DumpJson(result["row"])));
 }
 
 }  // namespace

@@ -2,6 +2,8 @@
 // unchanged in frames, so their own content security policy holds while a script outside looks.
 #include <gmock/gmock.h>
 
+#include <regex>
+
 #include "harness/base/temporary_directory_test.h"
 #include "harness/commands/suite/pages/night_pages.h"
 #include "harness/commands/suite/pages/trend.h"
@@ -92,8 +94,13 @@ class NightBrowser : public testing::Test {
       frames += "<iframe width=" + std::to_string(width) + " id=" + id + " srcdoc=\"" +
                 Escape(page) + "\"></iframe>";
     }
+    return Seen(frames + probe, 2000);
+  }
+
+  /// The first bytes of the document, after its scripts have run.
+  static std::string Seen(const std::string& page, size_t most) {
     const TemporaryDirectory directory;
-    directory.Write("frames.html", frames + probe);
+    directory.Write("frames.html", page);
     // As on a phone, the bars for scrolling take no room.
     const std::string command =
         "cd '" + directory.path().string() +
@@ -104,7 +111,7 @@ class NightBrowser : public testing::Test {
     EXPECT_EQ(std::system(command.c_str()), 0);
     std::ostringstream seen;
     seen << std::ifstream(directory / "seen").rdbuf();
-    return Shorten(seen.str(), 2000);
+    return Shorten(seen.str(), most);
   }
 };
 
@@ -157,6 +164,23 @@ TEST_F(NightBrowser, APhoneShowsTheVerdictTheWrongOperationAndTheLinksWithoutScr
         "wide-report overflow 0 verdict wrong cut:;"}) {
     EXPECT_THAT(seen, testing::HasSubstr(line));
   }
+}
+
+TEST_F(NightBrowser, TheCommandOfAShrunkFailureFollowsItsFolder) {
+  Night night = SampleNight({"f"});
+  night.tests[0].explore = {.budget = 60, .finished = true};
+  night.runs[0].first.directory = "runs/t/1";
+  night.runs[0].explored.shrunk = {
+      {"command",
+       "/ci/cleave test kv --schedule '/ci/a night/runs/t/1-shrunk/schedule.json' --seed 1"}};
+  constexpr char kProbe[] = R"(<script>document.body.textContent =
+      document.querySelector('[data-schedule]').textContent</script>)";
+  EXPECT_THAT(Seen(std::regex_replace(NightPage(DigestNight(night)),
+                                      std::regex("<meta http-equiv=[^>]*>"), "") +
+                       kProbe,
+                   SIZE_MAX),
+              testing::ContainsRegex(
+                  ">cleave test kv --schedule /[^ ]*/runs/t/1-shrunk/schedule.json --seed 1<"));
 }
 
 TEST_F(NightBrowser, TenThousandResultsAndTheirTrendFitWideAndNarrowWindows) {

@@ -190,14 +190,15 @@ std::string CoverageHtml(const TestDigest& test) {
                     FewOrFolded(dimension.covered), FewOrFolded(dimension.missing)});
   }
   const size_t earlier = test.test->explore.earlier_runs;
-  const std::string tables =
-      Format("<div class=\"covered\">{}</div>{}{}",
-             Table({"What varied", "Covered (runs)", "Not covered"}, rows,
-                   "A fault counts only if it took effect"),
-             RarePathsHtml(dimensions),
-             left_out.empty() ? ""
-                              : Table({"What", "Left out", "Why"}, left_out,
-                                      "A longer search would not try these either"));
+  const std::string tables = Format(
+      "<div class=\"covered\">{}</div>{}{}",
+      Table({"What varied", "Covered (runs)", "Not covered"}, rows,
+            "A fault counts only if it took effect. The top of the page names only the common "
+            "faults that no run had"),
+      RarePathsHtml(dimensions),
+      left_out.empty() ? ""
+                       : Table({"What", "Left out", "Why"}, left_out,
+                               "A longer search would not try these either"));
   return Format(
       "<h3>{}</h3><p>Every run began with <code>{}</code>.{}</p>{}{}{}", Escape(test.test->name),
       Escape(test.test->command),
@@ -222,8 +223,9 @@ std::string ShrunkHtml(const NightRun& run) {
   for (const Json& step : ListAt(shrunk, "steps")) {
     if (step.is_string()) html += Format("<li>{}</li>", Escape(step.get<std::string>()));
   }
-  return Format("{}</ol><div class=\"command\"><pre>{}</pre></div>", html,
-                Escape(TextAt(shrunk, "command")));
+  return Format(
+      "{}</ol><div class=\"command\"><pre data-schedule=\"{}/schedule.json\">{}</pre></div>", html,
+      folder, Escape(TextAt(shrunk, "command")));
 }
 
 std::string TrialInBrief(const ExploredRun& run) {
