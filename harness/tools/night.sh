@@ -66,7 +66,7 @@ run_night() {
   if ((${1:-1} <= shares_of_tests)); then
     run_night_tests "$1" "$jobs" quick ci slow
     # The hunts' rates were measured on a machine that had some room.
-    run_night_tests "$1" 2 night
+    run_night_tests "$1" "${jobs:-2}" night
   fi
   for task in "${night_tasks[@]}"; do
     share=$((share + 1))

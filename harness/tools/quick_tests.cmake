@@ -1,5 +1,6 @@
 # ctest reads this file before the tests. It hides those that tiers.txt does not call quick, which
-# take hours, unless CLEAVE_ALL_TESTS is set. It also gives the tests with JVMs their lock.
+# take hours, unless CLEAVE_ALL_TESTS is set. It also gives the tests with JVMs their lock, and
+# schedules the tests by their recorded times.
 if(DEFINED ENV{CLEAVE_FEW_CASES} OR NOT DEFINED ENV{CLEAVE_ALL_TESTS})
   if(NOT DEFINED ENV{CLEAVE_ORACLE_HISTORIES})
     set(ENV{CLEAVE_ORACLE_HISTORIES} 500)
@@ -26,6 +27,23 @@ else()
   read_rows("quick|ci|slow|night")
 endif()
 
+# Here a "processor" is a tenth of a core, and the launcher gives ctest twelve for each core. A test
+# gets one more than it has used, because even one that waits needs a core at times.
+file(READ ${CMAKE_CURRENT_LIST_DIR}/test_times.txt times)
+function(schedule name)
+  set(cost 0)
+  set(tenths 6)
+  string(FIND "${times}" "\n${name}\t" at)
+  if(at GREATER_EQUAL 0)
+    string(SUBSTRING "${times}" ${at} 1000 row)
+    string(REGEX MATCH "\t([0-9]+)\\.([0-9])\t([0-9]+)\\.([0-9])" row "${row}")
+    set(cost ${CMAKE_MATCH_1})
+    math(EXPR tenths "2 + (${CMAKE_MATCH_3} * 100 + ${CMAKE_MATCH_4} * 10) / (${cost} * 10 + ${CMAKE_MATCH_2})")
+  endif()
+  set_tests_properties("${name}" PROPERTIES COST ${cost} PROCESSORS ${tenths})
+endfunction()
+
+set(measure_script ${CMAKE_CURRENT_LIST_DIR}/test_times.py)
 function(add_test name)
   set(first quick)
   foreach(label pattern IN ZIP_LISTS labels patterns)
@@ -34,8 +52,15 @@ function(add_test name)
       break()
     endif()
   endforeach()
-  if(first MATCHES "quick|jvm")
+  if(NOT first MATCHES "quick|jvm")
+    return()
+  elseif(DEFINED ENV{CLEAVE_TIMES_LOG})
+    _add_test("${name}" python3 -B ${measure_script} run $ENV{CLEAVE_TIMES_LOG} "${name}" ${ARGN})
+  else()
     _add_test("${name}" ${ARGN})
+  endif()
+  if(DEFINED ENV{CLEAVE_BY_TIMES})
+    schedule("${name}")
   endif()
   if(first STREQUAL jvm)
     set_tests_properties("${name}" PROPERTIES RESOURCE_LOCK jvm)

@@ -42,6 +42,7 @@ mariadb-backup:the tool of a shipped migration"
 
 # What the user asked of selftest: which tests, what else ctest is told, and what runs beside them.
 include='' exclude='' ctest_options=() sanitizers='' nightly='' slow='' all='' core='' share='' ci='' since=''
+jobs='' record=''
 parse_selftest() {
   while [ $# -gt 0 ]; do
     case $1 in
@@ -52,11 +53,14 @@ parse_selftest() {
           -E) exclude=$2 ;;
           --share) share=$2 ;;
           --since) since=$2 ;;
+          -j) jobs=$2 ;;
           *) ctest_options+=("$1" "$2") ;;
         esac
         shift
         ;;
-      -j[0-9]* | --stop-on-failure) ctest_options+=("$1") ;;
+      -j[0-9]*) jobs=${1#-j} ;;
+      --stop-on-failure) ctest_options+=("$1") ;;
+      --record) record=1 ;;
       --sanitizers) sanitizers=1 ;;
       --core) core=1 ;;
       --slow) slow=1 ;;
@@ -71,6 +75,7 @@ parse_selftest() {
   [ -z "$slow" ] || [ -z "$include" ] || misuse "-R also chooses among the slow tests: leave out --slow"
   [ -z "$core" ] || [ "$sanitizers,$nightly" = 1, ] || misuse "--core goes with --sanitizers, and not with --nightly"
   [ -z "$share" ] || [ -n "$nightly" ] || misuse "--share goes with --nightly"
+  [ -z "$record" ] || [ -z "$sanitizers$nightly" ] || misuse "--record goes neither with --sanitizers nor with --nightly"
   [ -z "$since" ] || [ -n "$ci$core" ] || misuse "--since goes with --core"
   [ -z "$ci" ] || [ -z "$include$slow$all$nightly$sanitizers" ] || misuse "--ci chooses the tests itself"
 }
@@ -123,14 +128,16 @@ begin_or_resume() {
 # run_chosen DIRECTORY LOG JOBS: runs the chosen tests that the log lacks. Skipped ones run again,
 # because only ctest's last run has their reasons. ctest does not inherit the lock, because a process
 # that a test leaves behind would keep it. The range has only number 0, which no test has. An empty one
-# would mean all.
+# would mean all. If JOBS is empty, the recorded times decide how many tests run at once.
 run_chosen() {
-  local numbers
+  local numbers variables=(CLEAVE_ALL_TESTS=1)
+  [ -n "$3" ] || variables+=(CLEAVE_BY_TIMES=1)
+  [ -z "$record" ] || variables+=("CLEAVE_TIMES_LOG=$2.times")
   numbers=$(cut -d ' ' -f 1 "$1/chosen" |
     grep -vxFf <(results_in "$2" | awk '$1 != "skipped" { print $4 }')) || return 0
   echo "cleave: running $(wc -l <<<"$numbers") tests"
-  CLEAVE_ALL_TESTS=1 ctest --test-dir "$1" --output-on-failure --no-tests=error \
-    -I "0,0,1,$(paste -sd , <<<"$numbers")" "-j$3" "${ctest_options[@]}" 2>&1 9>&- |
+  env "${variables[@]}" ctest --test-dir "$1" --output-on-failure --no-tests=error \
+    -I "0,0,1,$(paste -sd , <<<"$numbers")" "-j${3:-$((12 * $(nproc)))}" "${ctest_options[@]}" 2>&1 9>&- |
     tee -a "$2" | show_progress
 }
 
@@ -186,6 +193,10 @@ run_tests() {
   # A signal that has ended only ctest leaves tests without a result.
   [ $status -lt 128 ] || fail "ctest was stopped in $dir"
   [ -z "$resumable" ] || rm "$base/all/unfinished"
+  if [ -n "$record" ] && [ -e "$log.times" ]; then
+    python3 -B harness/tools/test_times.py merge "$log.times" "$dir"
+    rm "$log.times"
+  fi
   [ -z "$strict" ] || report_slowest "$log"
   skips=$(sed -n '/: Skipped$/{N;s|.*/\([^/]*\) Skipped\n|\1 |p}' \
     "$dir/Testing/Temporary/LastTest.log" 2>/dev/null || true)
@@ -208,6 +219,7 @@ run_tests() {
 # histories are enough to find errors of memory. tiers.txt says which tests are left out.
 run_sanitized() {
   local dir=$base/$1 left_out=(unsanitized not-built) quick=OFF histories=5000
+  local jobs=${jobs:-4}  # The recorded times are not those of this build.
   [ -n "$nightly" ] || quick=ON
   if [ -z "$nightly" ] || [ "$2" = thread ]; then
     histories=1000
@@ -270,8 +282,6 @@ selftest() {
   # These read foreign input, run coroutines and make system calls, with a quarter of the object code.
   local core_tests=(cleave_{history,record,run,phases,cluster,nemesis}_test cleave_history_example)
   local tiers=(quick) level=nothing long command_line="selftest $*" resumable=''
-  # Many tests wait for servers, so it takes four at once to keep two cores busy.
-  local jobs=4
   parse_selftest "$@"
   # shellcheck source=/dev/null
   source harness/tools/night.sh
@@ -303,8 +313,6 @@ selftest() {
     [ -z "$include$all" ] || tiers=(quick ci slow)
     [ -z "$slow" ] || tiers=(ci slow)
     [ -z "$ci" ] || tiers=(ci)
-    # The slow tests wait more, so more of them run at once.
-    [ -z "$all$slow$ci" ] || jobs=6
     [ -z "$all" ] || resumable=1
     run_tests "$build" error --any "${tiers[@]}"
   else

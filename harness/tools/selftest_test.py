@@ -145,6 +145,29 @@ class Selftest(unittest.TestCase):
         self.each_test_does("mkdir jvm && sleep 1 && rmdir jvm")
         self.assertEqual(self.runs("-R", "One|Two"), SLOW[1:])
 
+    def test_tests_that_wait_run_together_and_busy_ones_do_not(self):
+        def times(cpu):
+            self.write("harness/tools/test_times.txt",
+                       "#\n" + "".join(f"{name}\t1.0\t{cpu}\n" for name in QUICK))
+        times("0.0")
+        self.each_test_does("timeout 100 sh -c 'until [ $(wc -l <ran) = 4 ]; do sleep 0.05; done'")
+        self.assertEqual(self.runs(), QUICK)
+        times(f"{os.process_cpu_count()}.0")
+        self.each_test_does("mkdir busy && sleep 0.3 && rmdir busy")
+        self.assertEqual(self.runs(), QUICK)
+
+    @unittest.skipUnless(os.geteuid() == 0, "the counter of CPU time needs root")
+    def test_the_record_has_the_cpu_time_of_a_process_that_nobody_waits_for(self):
+        self.write("harness/tools/test_times.txt", "#\nGone\t9.0\t1.0\nSeeds\t7.0\t2.0\n")
+        self.write("spin.py", "import os, time\nwhile time.process_time() < 1.2: pass\n"
+                              "os.mkdir('spun')")
+        self.each_test_does(f"({sys.executable} spin.py &); until [ -e spun ]; do sleep 0.1; done")
+        self.runs("-R", "Disk", "--record")
+        table = (self.root / "harness/tools/test_times.txt").read_text()
+        rows = [line.split("\t") for line in table.splitlines() if not line.startswith("#")]
+        self.assertEqual([row[0] for row in rows], ["Disk", "Seeds"])
+        self.assertGreaterEqual(float(rows[0][2]), 1.2)
+
     def test_a_test_that_fails_gets_no_second_attempt(self):
         self.each_test_does('[ "$1" != Seeds ] || ! mkdir failed')
         self.assertEqual(self.runs(code=1), QUICK)

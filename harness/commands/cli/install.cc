@@ -59,8 +59,9 @@ void AddLauncherCommands(CLI::App& app, Action* action) {
             "benchmarks, fuzz targets, the gallery's hunts and bare systems. It takes hours, and\n"
             "goes on where it was stopped. --share N runs only one of its twenty parts.\n"
             "Beside --core, --since COMMIT gives g++ only the sources that have changed.\n"
-            "These options go to ctest: -j N, --repeat MODE:N, --timeout SECONDS, "
-            "--stop-on-failure.\n"
+            "The tests' recorded times decide how many run at once, unless you give -j N.\n"
+            "--record measures these times again, and needs root.\n"
+            "These options go to ctest: --repeat MODE:N, --timeout SECONDS, --stop-on-failure.\n"
             "Exit: 0 passed, 1 a test failed, 254 bad usage, 255 something could not be built.\n\n"
             "Examples:\n  ./cleave selftest\n  ./cleave selftest -R cleave_history"},
         LauncherCommand{"package", "Make a .deb and a relocatable tarball (in a source checkout)",
