@@ -100,15 +100,16 @@ std::string UpToSecret(const std::string& text) {
 }  // namespace
 
 std::string MetRequest::Words() const {
-  const std::string request = text.empty() ? "a request" : Format("`{}`", text);
+  const std::string end = text.empty() ? "." : Format(": `{}`", text);
   switch (fate) {
     case kAnswerLost:
-      return Format("{} got {} and answered, but the answer was dropped.", node, request);
-    case kDelayed: return Format("On its way to {}, {} was delayed.", node, request);
-    case kReset: return Format("The connection was reset before {} had reached {}.", request, node);
-    case kCut: return Format("The connection to {} was cut while {} was open.", node, request);
+      return Format("{} answered a request, but the answer was dropped{}", node, end);
+    case kDelayed: return Format("A request to {} was delayed{}", node, end);
+    case kReset:
+      return Format("The connection was reset before a request had reached {}{}", node, end);
+    case kCut: return Format("The connection to {} was cut while a request was open{}", node, end);
     case kUnanswered:
-      return Format("{} closed the connection, and had not answered {}.", node, request);
+      return Format("{} closed the connection, and had not answered a request{}", node, end);
   }
   std::unreachable();
 }

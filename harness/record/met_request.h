@@ -24,7 +24,7 @@ struct MetRequest {
   Fate fate = kAnswerLost;
   std::string text;  // see ReadableRequest
 
-  /// "n1 answered `GET /x`, but the answer was dropped."
+  /// "n1 answered a request, but the answer was dropped: `GET /x`"
   std::string Words() const;
   Json ToJson() const;
   static MetRequest FromJson(const Json& json);

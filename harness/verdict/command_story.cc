@@ -42,12 +42,12 @@ class CommandStory {
     const int64_t met = AddFaults();
     const std::optional<int64_t> struck = AddRequests();
     AddFirstNewLine(printed, struck.value_or(met));
-    steps_.push_back(
-        {failed_.at.time,
-         {},
-         "loss",
-         Format("It {}.{}", failed_.Ending(), failed_.said.empty() ? "" : " Its output ended so:"),
-         true});
+    steps_.push_back({failed_.at.time,
+                      {},
+                      "loss",
+                      Format("It {}.{}", failed_.Ending(),
+                             failed_.said.empty() ? "" : " These were its last lines:"),
+                      true});
     return StoryOfSteps(Headline(), std::move(steps_));
   }
 
@@ -75,7 +75,7 @@ class CommandStory {
     return told.empty() ? failed_.began : std::max(failed_.began, told.back()->asked.time);
   }
 
-  /// Returns the time of the request that the terminal shows, which is the last one with a text.
+  /// Adds the last ones that have a text, and returns the time of the first of them.
   std::optional<int64_t> AddRequests() {
     constexpr size_t kMostRequests = 5;
     if (failed_.requests.empty()) return {};
@@ -84,10 +84,11 @@ class CommandStory {
       if (!request.text.empty() && told.size() < kMostRequests) told.push_back(request);
     }
     if (told.empty()) told = {failed_.requests.back()};
-    for (const MetRequest& request : told)
-      steps_.push_back(
-          {request.time, {request.node}, "fault", request.Words(), &request == &told.front()});
-    return told.front().time;
+    for (const MetRequest& request : told) {
+      const bool decides = &request == &told.front() || &request == &told.back();
+      steps_.push_back({request.time, {request.node}, "fault", request.Words(), decides});
+    }
+    return told.back().time;
   }
 
   void AddFirstNewLine(std::span<const PrintedLine> printed, int64_t from) {
@@ -115,8 +116,7 @@ class CommandStory {
     steps_.push_back({std::clamp((*first)->time, from, failed_.at.time),
                       {},
                       "client",
-                      Format("It printed `{}`, unlike anything before {}.", Shorten(text, 200),
-                             faults_.empty() ? "this start" : "the faults"),
+                      Format("Its first line of a new kind: `{}`", Shorten(text, 200)),
                       true});
   }
 

@@ -55,7 +55,7 @@ TEST(CommandStory, HasTheRequestThatTheFaultMetAndTheFirstNewLineAfterIt) {
                       {3'500'000'000, "--run", "connection lost"},
                       {3'700'000'000, "--run", "sums differ"}}),
       ElementsAre("Faults met 3 requests of this start.", HasSubstr("answer-lost"),
-                  HasSubstr("Start 2"), HasSubstr("n1 got `INSERT 7`"),
+                  HasSubstr("Start 2"), HasSubstr("dropped: `INSERT 7`"),
                   HasSubstr("`connection lost`"), "It exited with 1."));
 }
 

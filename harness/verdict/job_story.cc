@@ -62,7 +62,7 @@ class JobStories {
     }
     const std::string headline = Suspect(sent, later, &steps);
     steps.push_back({history_.times()[drain].ret,
-                     {NodeOf(enqueue)},
+                     {},
                      "loss",
                      later.empty() ? "The test gave up. No later job had run either."
                                    : Format("The test gave up, after {} had run.",

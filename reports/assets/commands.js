@@ -15,10 +15,11 @@ const drawCommands = (canvas, bars, failures) => {
     context.clearRect(from - 1, 2, 1, barHeight);
   }
   context.fillStyle = palette.warn;
+  if (failures.some(({text}) => !text)) context.fillText('requests hit', 0, 1.5 * barHeight + 4, laneLeft - 4);
   let free = laneLeft;  // Labels must not cover each other.
   for (const {time, text} of failures) {
     if (time < view.from || time > view.to) continue;
-    const x = xOf(time, width), room = context.measureText(text).width + 4;
+    const x = xOf(time, width), room = context.measureText(text ?? '').width + 4;
     context.fillRect(x - 1, barHeight + 4, 2, barHeight);
     const left = x + room < width ? x + 4 : Math.max(x - room, laneLeft);
     if (left < free || !text) continue;

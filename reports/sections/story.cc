@@ -35,7 +35,9 @@ std::string LegendOfSteps(const Json& steps) {
   std::string html;
   for (const auto& meaning : kMeanings) {
     const std::string kind = meaning.first;
-    const auto uses = [&kind](const Json& step) { return TextAt(step, "kind") == kind; };
+    const auto uses = [&kind](const Json& step) {
+      return TextAt(step, "kind") == kind && !ListAt(step, "nodes").empty();
+    };
     if (std::none_of(steps.begin(), steps.end(), uses)) continue;
     html += "<span class=\"of-" + kind + R"("><span class="here"></span> )" + meaning.second +
             "</span>";

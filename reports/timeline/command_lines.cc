@@ -1,7 +1,6 @@
 // See command_lines.h.
 #include "reports/timeline/command_lines.h"
 
-#include <algorithm>
 #include <ranges>
 
 #include "harness/base/format.h"
@@ -69,12 +68,9 @@ std::string StripOfCommands(const History& history) {
   }
   for (const MarkedCommand& one : commands | std::views::reverse) {
     for (const MetRequest& request : one.requests) {
-      if (failures.size() < kMostBars)
-        failures.push_back({{"time", request.time}, {"text", Shorten(request.text, 40)}});
+      if (failures.size() < kMostBars) failures.push_back({{"time", request.time}});
     }
   }
-  std::sort(failures.begin(), failures.end(),
-            [](const Json& a, const Json& b) { return a["time"] < b["time"]; });
   return Format(
       "<canvas id=\"commands-canvas\" class=\"chart\" role=\"img\" aria-label=\"The starts of your "
       "commands, which the logs below list too\" data-bars=\"{}\" data-failures=\"{}\"></canvas>",

@@ -194,7 +194,7 @@ class Verdicts(Case):
                          "--nemesis", "answer-lost", "--time-limit", "20s")
         self.assertRegex(said, "exited with 3 (during|after) the answer-lost")
         for text in " ".join(said.split()), self.file("report.html"):
-            self.assertRegex(text, r"n1 got .{0,6}PUT /v1/kv/x \{.*, but the answer was dropped")
+            self.assertRegex(text, r"but the answer was dropped: .{0,6}PUT /v1/kv/x \{")
 
 
 class Reports(Case):
