@@ -7,6 +7,7 @@
 
 #include "harness/base/random.h"
 #include "harness/history/notation.h"
+#include "harness/history/run_course.h"
 #include "harness/record/fault_outages.h"
 #include "harness/verdict/judge.h"
 #include "reports/html.h"
