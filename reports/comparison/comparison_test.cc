@@ -80,9 +80,9 @@ TEST(Comparison, ARowHasOneUnitAndNamesTheColumnThatDidBetter) {
 
 TEST(Comparison, NamesTheTimersThatAreNotTheStoresOwn) {
   ComparedRun etcd = MakeRun("etcd");
-  etcd.results.results.push_back(
-      {.checker = "failovers",
-       .data = {{"changed-timers", {"election-timeout 500 (default 1000)"}}}});
+  CheckResult& failovers = etcd.results.results.emplace_back();
+  failovers.checker = "failovers";
+  failovers.data["changed-timers"].push_back("election-timeout 500 (default 1000)");
   EXPECT_THAT(Compare({MakeRun("raft"), etcd}).notes,
               ElementsAre("etcd was measured with election-timeout 500 (default 1000)."));
 }
