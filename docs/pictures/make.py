@@ -72,7 +72,8 @@ def latency(program: Path) -> None:
 def application(program: Path) -> None:
     """The first run of docs/applications.md."""
     page = (HERE.parent / "applications.md").read_text()
-    for name in ("worker.py", "mail.json"):
+    subprocess.check_call(page.split("```console\n$ ")[1].splitlines()[0], shell=True)
+    for name in ("tasks.py", "client.py", "mail.json"):
         Path(name).write_text(page.split(f"$ cat {name}\n")[1].split("\n$ ")[0])
     cleave(program, page.split("$ cleave install mail.json\n$ cleave ")[1].split("#")[0])
     report = Path("store/latest/report.html")
