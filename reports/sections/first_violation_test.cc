@@ -66,8 +66,8 @@ TEST(FirstScreen, TellsTwoSuspectsInNodesAndTimesAndFoldsTheNumbersOfEvents) {
 TEST(FirstScreen, AStoryTellsEachFaultOnceAndHasALegend) {
   const Json results = ParseJson(R"({"checkers": [{"anomalies": [{"name": "stale-read",
       "operations": [{"index": 2}, {"index": 6}], "detail": {"story": {"steps": [
-        {"time": 2000000, "kind": "client", "text": "A write."},
-        {"time": 4000000, "kind": "fault", "text": "kill: n1"}]}}}]}]})");
+        {"time": 2000000, "kind": "client", "nodes": ["n1"], "text": "A write."},
+        {"time": 4000000, "kind": "fault", "nodes": ["n1"], "text": "kill: n1"}]}}}]}]})");
   const History history =
       ParseNotation(R"(nemesis: info start-pause {} | nemesis: info stop-pause {}
       p0@n1: w1 ok | nemesis: info start-kill {"nodes":["n1"]} | nemesis: info stop-kill {}
