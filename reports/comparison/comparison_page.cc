@@ -85,7 +85,8 @@ std::string ComparisonPage(const Comparison& comparison, const std::vector<Compa
       notes + "</div><section id=\"held\"><h2>What held</h2>" + FigureTable(comparison) +
       "<p class=\"quiet\">Availability: the share of the time in which any client got answers. "
       "Throughput: answers per second, which --rate caps. Downtime: a time in which no client got "
-      "any answer; each fault counts with its longest. Write downtime: the same for acknowledged "
+      "any answer; each fault counts with its "
+      "longest, from its own beginning on. Write downtime: the same for acknowledged "
       "writes. "
       "Recovery time: from the end of the fault until every node had answered again. Latency: "
       "from a call to its answer; one in a hundred is slower than p99. The best figure of a row is "
