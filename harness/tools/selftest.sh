@@ -133,6 +133,8 @@ run_chosen() {
   local numbers variables=(CLEAVE_ALL_TESTS=1)
   [ -n "$3" ] || variables+=(CLEAVE_BY_TIMES=1)
   [ -z "$record" ] || variables+=("CLEAVE_TIMES_LOG=$2.times")
+  # A version manager's shim would take longer than most tests.
+  [ -z "$record" ] || variables+=("CLEAVE_TIMES_PYTHON=$(python3 -c 'import sys; print(sys.executable)')")
   numbers=$(cut -d ' ' -f 1 "$1/chosen" |
     grep -vxFf <(results_in "$2" | awk '$1 != "skipped" { print $4 }')) || return 0
   echo "cleave: running $(wc -l <<<"$numbers") tests"
