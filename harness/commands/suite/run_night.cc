@@ -178,23 +178,23 @@ class NightRunner {
   /// How many runs may share the machine, as far as one of them can know.
   int UsualJobs() const { return options_.add_jobs ? std::max(options_.jobs, 2) : options_.jobs; }
 
-  /// Tells the search how long its store needs to start. Returns how many stores are starting.
-  size_t WatchStarts() {
+  /// Tells the search how long its store needs to start.
+  void WatchStarts() {
     for (Job& job : jobs_) {
       if (!search_ || !job.starts) continue;
       job.starts = StartsStore(FolderOf(job.queued), directory_);
       search_->SawStart(job.age.seconds(), !job.starts);
     }
-    return std::ranges::count(jobs_, true, &Job::starts);
   }
 
   void StartJobs() {
     // A number of jobs that the user has given also counts the runs that only wait.
     const bool adapts = options_.add_jobs && search_;
-    const size_t starting = WatchStarts();
-    while (SecondsLeft() > 0 &&
-           pool_.HasRoom(options_.jobs,
-                         adapts && SpareCores::AllowStart(starting) ? &spare_ : nullptr)) {
+    WatchStarts();
+    const auto may_add = [&] {
+      return adapts && SpareCores::AllowStart(std::ranges::count(jobs_, true, &Job::starts));
+    };
+    while (SecondsLeft() > 0 && pool_.HasRoom(options_.jobs, may_add() ? &spare_ : nullptr)) {
       const bool idle = pool_.Idle();
       std::optional<QueuedRun> next =
           search_ ? search_->Next(idle) : queue_.Next(SecondsLeft(), idle);
@@ -288,6 +288,7 @@ class NightRunner {
     if (std::ranges::contains(run.explored.covered, kSignOfSlowStore) &&
         std::ranges::all_of(jobs_, measures)) {
       begins_anew_ = true;
+      spare_ = SpareCores();  // In faster time, each run needs many times as much of a core.
       pool_.Stop();
     }
     directory_.Append(night_.runs[place]);
