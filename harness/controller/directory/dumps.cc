@@ -68,15 +68,21 @@ std::vector<Crash> PromisedBy(const Crash& crash, const std::shared_ptr<const Re
 
 std::string DifferenceOfDumps(const std::string& dump, const std::vector<std::string>& right) {
   const std::string shown = Redact(dump);
-  std::string words;
+  std::string words, first;
   for (size_t i = 0; i < std::min<size_t>(right.size(), 2); ++i) {
-    if (i > 0 && right[i] == right[0]) break;
     const std::string other = Redact(right[i]);
     const auto differs = std::ranges::mismatch(shown, other).in1;
     const size_t at = differs - shown.begin();
-    words += Format("{}Line {} of the dump has {}, but {} at the program's {} line.",
-                    i == 0 ? "" : " ", std::count(shown.begin(), differs, '\n') + 1,
-                    QuotedPart(shown, at), QuotedPart(other, at), i == 0 ? "last" : "next");
+    const std::string found =
+        Format("line {} of the dump has {}", std::count(shown.begin(), differs, '\n') + 1,
+               QuotedPart(shown, at));
+    const std::string difference = Format("{}, but it had {}", found, QuotedPart(other, at));
+    if (i == 0) {
+      words = Format("After the crash, {} when the program printed its last line.", difference);
+    } else if (difference != first) {
+      words += Format(" Nor is it the dump at the next printed line: {} then.", difference);
+    }
+    first = difference;
   }
   return words;
 }
