@@ -185,5 +185,18 @@ TEST(Trend, CountsOnlyRunsWithAVerdictAndSortsTheNights) {
   EXPECT_THAT(page, HasSubstr("href=\"last/runs/t0/1/report.html\""));
 }
 
+TEST(Trend, TwoNightsOfOneMinuteHaveTheirSeconds) {
+  std::vector<TrendNight> nights;
+  Night night = SampleNight({"p"});
+  for (const char* started :
+       {"2027-01-01T01:00:05Z", "2027-01-01T01:00:40Z", "2027-01-02T01:00:00Z"}) {
+    night.started = started;
+    nights.push_back(TrendOf(night, ""));
+  }
+  const std::string page = TrendPage(nights);
+  for (const char* heading : {">01-01 01:00:05<", ">01-01 01:00:40<", ">01-02 01:00<"})
+    EXPECT_THAT(page, testing::HasSubstr(heading));
+}
+
 }  // namespace
 }  // namespace cleave

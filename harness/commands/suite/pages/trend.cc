@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "harness/base/format.h"
+#include "harness/base/text.h"
 #include "harness/base/words.h"
 #include "harness/commands/suite/pages/folding.h"
 #include "harness/commands/suite/pages/trend_findings.h"
@@ -221,6 +222,13 @@ TrendNight TrendOf(const Night& night, const std::string& link) {
 std::string TrendPage(std::vector<TrendNight> nights, size_t left_out) {
   std::stable_sort(nights.begin(), nights.end(),
                    [](const TrendNight& a, const TrendNight& b) { return a.started < b.started; });
+  // Nights of one minute need their seconds.
+  std::map<std::string, size_t> alike;
+  for (const TrendNight& night : nights) ++alike[night.label];
+  for (TrendNight& night : nights) {
+    if (alike[night.label] > 1)
+      night.label = Format("{} UTC", WithReplaced(night.started.substr(0, 19), 'T', ' '));
+  }
   const TrendNight& last = nights.back();
   const std::vector<NightFinding> findings = FindingsOfTrend(nights);
   Frame frame;

@@ -78,7 +78,7 @@ std::vector<GridRow> RowsOfGrid(std::span<const TrendNight> nights, size_t first
 }
 
 std::string ColumnHeading(const TrendNight& night) {
-  const std::string day = Escape(night.label.substr(std::min<size_t>(5, night.label.size()), 11));
+  const std::string day = Escape(night.label.substr(0, night.label.rfind(' ')).erase(0, 5));
   std::string html =
       Format("<th scope=\"col\">{}",
              night.link.empty() ? day : Format("<a href=\"{}\">{}</a>", Escape(night.link), day));
