@@ -84,6 +84,7 @@ class LeaderScript {
   struct Patience;
   /// What the connected nodes serve, once one of them has acknowledged a write. Nothing if the wait
   /// was cut short.
+  asio::awaitable<void> NoteReadiness(std::weak_ptr<StormClock::time_point> owes_from);
   asio::awaitable<std::optional<Served>> AwaitOtherKeys(Patience* patience);
   /// The name of a replica group that has no majority without the absent nodes.
   std::optional<std::string> GroupWithoutMajority() const;

@@ -5,6 +5,7 @@
 #include "harness/run/live/store_view.h"
 #include "harness/run/nodes/nodes.h"
 #include "harness/run/run_part.h"
+#include "harness/run/sleep.h"
 #include "nemesis/choice.h"
 #include "nemesis/leaders/script.h"
 
@@ -18,7 +19,7 @@ constexpr StormTime kLeastPatienceOfStorm = 3s;
 /// slows a node, or while an absent node is only half cut off. So the time counts from their end.
 struct LeaderScript::Patience {
   StormTime waited() const { return StormClock::now() - since; }
-  bool RanOut() const { return waited() > limit; }
+  bool RanOut() const { return waited() > limit && StormClock::now() > *owes_from + limit; }
   bool LacksServer() const {
     const auto ended = [this](int node) { return !script.NodeAt(node).Running(); };
     return !script.crashes_.Striking() && std::ranges::any_of(script.connected_, ended);
@@ -40,12 +41,13 @@ struct LeaderScript::Patience {
       return script.stage_.winds_down;  // After the time limit, that fault would never end.
     }
     // The watch for crashes judges a server that has ended.
-    return now - since > limit || LacksServer() || (script.stage_.winds_down && !must);
+    return RanOut() || LacksServer() || (script.stage_.winds_down && !must);
   }
 
   LeaderScript& script;
   StormTime limit;
   bool must;
+  std::shared_ptr<StormClock::time_point> owes_from;  // A server that is starting owes no service.
   StormClock::time_point began = StormClock::now(), since = began;
 };
 
@@ -61,11 +63,11 @@ asio::awaitable<void> LeaderScript::AwaitLeader() {
     limit = std::max(limit, std::min(kFirstPatience, stage_.recovery_time));
   }
   if (must || connected_ == members()) limit = std::max(limit, stage_.recovery_time);
-  // A server that is starting owes no service, and a recovery takes longer than a first start.
-  const StormTime starting = crashes_.last_start() + 2 * stage_.start_time - StormClock::now();
-  limit += std::max(starting, StormTime());
-
-  Patience patience = {*this, limit, must};
+  // A recovery takes longer than a first start.
+  const auto started = crashes_.last_start() + 2 * stage_.start_time;
+  Patience patience = {*this, limit, must, std::make_shared<StormClock::time_point>(started)};
+  if (started > StormClock::now() + kLeastPatienceOfStorm)
+    work_.Begin(NoteReadiness(patience.owes_from));
   const std::function<bool()> gives_up = [&patience] { return patience.GivesUp(); };
   wait_was_hindered_ = false;
   stage_.awaits_majority = true;
@@ -113,6 +115,18 @@ asio::awaitable<void> LeaderScript::AwaitLeader() {
                        : "they did not, which a fixed primary or a missing vote would explain";
 }
 
+/// In faster time, a start may be over long before the time that the first one took.
+asio::awaitable<void> LeaderScript::NoteReadiness(std::weak_ptr<StormClock::time_point> owes_from) {
+  const NodeGroup nodes = connected_;
+  for (const int node : nodes) {
+    do {
+      if (owes_from.expired() || work_.over()) co_return;
+      co_await Sleep(250ms);
+    } while (!NodeAt(node).Running() || !co_await context_.target.Ready(NodeAt(node)));
+  }
+  if (const auto time = owes_from.lock()) *time = std::min(*time, StormClock::now());
+}
+
 asio::awaitable<std::optional<Served>> LeaderScript::AwaitOtherKeys(Patience* patience) {
   const bool grouped = context_.view->groups().shape().grouped();
   if (connected_ == members()) co_return Served::kAllKeys;
@@ -121,7 +135,7 @@ asio::awaitable<std::optional<Served>> LeaderScript::AwaitOtherKeys(Patience* pa
   if (!grouped) {
     // Its election is over, unless it has groups.
     links_->EndDelay();
-    patience->since = StormClock::now();
+    patience->since = *patience->owes_from = StormClock::now();
     patience->limit = std::max(kLeastPatienceOfStorm, 2 * longest_wait_);
   }
   NodeGroup present = nodes_;
