@@ -14,7 +14,11 @@ constexpr int64_t kNoticeableSilence = 100'000'000;
 }  // namespace
 
 ServiceTimes::ServiceTimes(const History& history, uint16_t node, size_t block)
-    : history_(&history), exchanges_(HasExchanges(history)), node_(node), block_(block) {}
+    : history_(&history),
+      asked_(history),
+      exchanges_(HasExchanges(history)),
+      node_(node),
+      block_(block) {}
 
 int64_t ServiceTimes::CallOf(size_t operation) const {
   const Times& times = history_->times()[operation];
@@ -70,12 +74,14 @@ Silence ServiceTimes::LongestSilence(int64_t from, int64_t until) const {
   size_t i = std::lower_bound(answers_.begin(), answers_.end(), from) - answers_.begin();
   const size_t end = std::lower_bound(answers_.begin(), answers_.end(), until) - answers_.begin();
   for (; i < end; ++i) {
-    if (answers_[i] - from > longest.length) longest = {from, answers_[i] - from};
+    const int64_t length = asked_.Between(from, answers_[i]);
+    if (length > longest.length) longest = {from, length};
     // After a node has died, each of thousands of faults asks about the whole rest of the run.
     if (longest_[i / block_] <= longest.length) i = std::min((i / block_ + 1) * block_, end) - 1;
     from = answers_[i];
   }
-  return until - from > longest.length ? Silence{from, until - from} : longest;
+  const int64_t last = asked_.Between(from, until);
+  return last > longest.length ? Silence{from, last} : longest;
 }
 
 int64_t ServiceTimes::FirstErrorSince(int64_t from) const {
@@ -109,7 +115,8 @@ double ServiceTimes::ServedShare(int64_t from, int64_t until) const {
   const auto whole = static_cast<double>(until - from);
   double down = 0;
   for (size_t i = 0; i < silences.size(); ++i) {
-    const auto length = static_cast<double>(silences[i].length);
+    const auto length = static_cast<double>(
+        asked_.Between(silences[i].begin, silences[i].begin + silences[i].length));
     const bool unusual = length * static_cast<double>(answers) >= 10 * (whole - length);
     if (unusual || (!asked.empty() && away[i] == asked)) down += length;
   }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "checkers/run/asked_time.h"
 #include "harness/history/history.h"
 #include "harness/history/service.h"
 
@@ -53,6 +54,7 @@ class ServiceTimes {
   int64_t CallOf(size_t operation) const;
 
   const History* history_;
+  AskedTime asked_;
   bool exchanges_;
   uint16_t node_;
   size_t block_;

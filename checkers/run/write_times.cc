@@ -36,7 +36,7 @@ bool WriteFilter::Served(size_t operation) const {
          ServiceOf(history_, operation) == Service::kLockHeld;
 }
 
-OkTimes::OkTimes(const History& history, bool only_writes) {
+OkTimes::OkTimes(const History& history, bool only_writes) : asked_(history) {
   const int64_t heal = history.course().phases.end_of_main();
   const int64_t stopped = history.course().phases.clients_stopped;
   const WriteFilter writes(history);
@@ -70,11 +70,13 @@ Outage OkTimes::Longest(int64_t from, int64_t until) const {
   until = std::min(until, end_);
   auto next = std::ranges::lower_bound(times_, from);
   for (; next != times_.end() && *next < until; from = *next++) {
-    if (*next - from > longest.length) longest = {*next - from, false, from};
+    const int64_t length = asked_.Between(from, *next);
+    if (length > longest.length) longest = {length, false, from};
   }
-  if (until <= from || until - from <= longest.length) return longest;
-  if (until - from < kNoChance) return {until - from, false, from};
-  return {(next == times_.end() ? end_ : *next) - from, next == times_.end(), from};
+  const int64_t last = asked_.Between(from, until);
+  if (last <= longest.length) return longest;
+  if (last < kNoChance) return {last, false, from};
+  return {asked_.Between(from, next == times_.end() ? end_ : *next), next == times_.end(), from};
 }
 
 }  // namespace cleave

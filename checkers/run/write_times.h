@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/run/asked_time.h"
 #include "harness/history/history.h"
 
 namespace cleave {
@@ -44,6 +45,7 @@ class OkTimes {
   Outage Longest(int64_t from, int64_t until) const;
 
  private:
+  AskedTime asked_;
   std::vector<int64_t> times_;
   int64_t begin_ = INT64_MAX, end_ = INT64_MIN;
 };

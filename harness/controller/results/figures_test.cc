@@ -283,6 +283,19 @@ TEST(Figures, AServerThatDiedAfterAFewAnswersWasNotAvailable) {
   EXPECT_EQ(AvailabilityOf(stopped + " | p0: r fail | p0: r=1"), 1);
 }
 
+TEST(Figures, AWaitForMissingJobsIsNoDowntimeOfTheStore) {
+  std::string answers;
+  for (int i = 0; i < 50; ++i) answers += "p0: w1 ok | ";
+  const History history = ParseNotation(
+      answers + R"(nemesis: info time-rate {"rate":1000,"lead-ms":0,"hurries":true} | +30000ms |
+      nemesis: info time-rate {"rate":1,"lead-ms":29970000} | )" +
+      answers + "p0: w1 ok");
+  const Judgement results = JudgementFromJson(ResultsOfFigures(history));
+  EXPECT_GT(FiguresOf(results).served_share.at(0), 0.99);
+  EXPECT_LT(FiguresOf(results).longest_downtime.at(0), 10);
+  EXPECT_LT(results.DataOf("availability")["write-gap-ms"].get<double>(), 10);
+}
+
 TEST(Figures, SlowClientsAndRefusalsAreNoDowntime) {
   std::string slow;
   for (int i = 0; i < 5; ++i) slow += "p0: w1 ok | +900ms | p0: w1 fail conflict | +900ms | ";
