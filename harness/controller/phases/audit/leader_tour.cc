@@ -76,7 +76,8 @@ class TourOfLeaders {
       GiveUpWithout(leaders, Format("no other node took the lead within {}", Duration(patience_)));
     }
     const auto stuck = std::ranges::find_if(visits_, [](auto& one) { return one.second.given_up; });
-    if (stuck != visits_.end() && struck_ && !tour_.stop()) co_await FindHaltedNodes(stuck->first);
+    const bool goes_on = struck_ && !tour_.stop() && tour_.why_cut_short().empty();
+    if (stuck != visits_.end() && goes_on) co_await FindHaltedNodes(stuck->first);
   }
 
   asio::awaitable<void> Heal() {
