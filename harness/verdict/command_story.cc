@@ -116,7 +116,7 @@ class CommandStory {
     steps_.push_back({std::clamp((*first)->time, from, failed_.at.time),
                       {},
                       "client",
-                      Format("Its first line of a new kind: `{}`", Shorten(text, 200)),
+                      Format("Its first unusual line of output: `{}`", Shorten(text, 200)),
                       true});
   }
 
@@ -126,7 +126,9 @@ class CommandStory {
       const size_t read = std::ranges::count_if(
           failed_.requests, [](const MetRequest& one) { return !one.text.empty(); });
       return Format("Faults met {} of this start{}.", CountOf(failed_.met, "request"),
-                    read == 0 ? ", and Cleave can read none" : "");
+                    read == failed_.met
+                        ? ""
+                        : Format(", and Cleave can read {}", read == 0 ? "none" : Grouped(read)));
     }
     const auto during = std::ranges::find_if(faults_ | std::views::reverse,
                                              std::bind_front(&CommandStory::Overlaps, this));

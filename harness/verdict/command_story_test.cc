@@ -54,8 +54,8 @@ TEST(CommandStory, HasTheRequestThatTheFaultMetAndTheFirstNewLineAfterIt) {
                       {3'400'000'000, "--run", "booked payment 6"},
                       {3'500'000'000, "--run", "connection lost"},
                       {3'700'000'000, "--run", "sums differ"}}),
-      ElementsAre("Faults met 3 requests of this start.", HasSubstr("answer-lost"),
-                  HasSubstr("Start 2"), HasSubstr("dropped: `INSERT 7`"),
+      ElementsAre("Faults met 3 requests of this start, and Cleave can read 1.",
+                  HasSubstr("answer-lost"), HasSubstr("Start 2"), HasSubstr("dropped: `INSERT 7`"),
                   HasSubstr("`connection lost`"), "It exited with 1."));
 }
 

@@ -37,8 +37,10 @@ std::string Effect(const FaultSpan& fault) {
 
 /// The slowest node to recover, and the nodes that never answered again.
 /// `next` is the time of the first fault that began after its healing.
-std::string RecoveryText(const FaultSpan& fault, const FaultOutage& outage, int64_t next) {
+std::string RecoveryText(const FaultSpan& fault, const FaultOutage& outage, int64_t next,
+                         int64_t clients_stopped) {
   if (!fault.healed) return fault.refused ? "" : Span("mark bad", "✕ never healed");
+  if (!outage.recovery && clients_stopped <= fault.healed.time) return "the clients had stopped";
   std::vector<std::string> parts;
   if (outage.recovery) {
     const bool shared = !outage.alone || next < fault.healed.time + *outage.recovery;
@@ -169,8 +171,8 @@ std::string RenderFaults(const ReportInput& input) {
     const auto later = std::find_if(faults.begin() + std::ptrdiff_t(i), faults.end(), [&](auto& f) {
       return !f.refused && f.asked.position > fault.last();
     });
-    const std::string recovery =
-        RecoveryText(fault, outage, later == faults.end() ? INT64_MAX : clock.At(later->asked));
+    const std::string recovery = RecoveryText(
+        fault, outage, later == faults.end() ? INT64_MAX : clock.At(later->asked), clients_stopped);
     rows.push_back({LinkToMoment(clock, began),
                     "<span class=\"chip " + Kind(fault.fault) + "\">" +
                         WithCode(Shorten(Describe(fault), 320)) + "</span>",
