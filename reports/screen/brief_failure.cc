@@ -98,17 +98,6 @@ Texts QuoteOfLog(const Anomaly& anomaly) {
   return lines;
 }
 
-Texts DecidingSteps(const Anomaly& anomaly, const History& history) {
-  const Clock clock(history);
-  Texts lines;
-  for (const Json& step : ListAt(At(anomaly.detail, "story"), "steps")) {
-    if (!step.contains("decides")) continue;
-    lines.push_back(Format("{}  {}", clock.Text(static_cast<int64_t>(CountAt(step, "time"))),
-                           WithoutBackticks(TextAt(step, "text"))));
-  }
-  return lines;
-}
-
 /// The other checks of a run that have failed. The judge of the data adds nothing to a loss.
 std::string OtherFailures(const Judgement& judgement, const CheckResult& failed) {
   const bool reads_back = CheckNamed(failed.checker).Has(CheckInfo::kReadsBack);
@@ -127,6 +116,17 @@ std::string OtherFailures(const Judgement& judgement, const CheckResult& failed)
 }
 
 }  // namespace
+
+std::vector<std::string> DecidingSteps(const Anomaly& anomaly, const History& history) {
+  const Clock clock(history);
+  Texts lines;
+  for (const Json& step : ListAt(At(anomaly.detail, "story"), "steps")) {
+    if (!step.contains("decides")) continue;
+    lines.push_back(Format("{}  {}", clock.Text(static_cast<int64_t>(CountAt(step, "time"))),
+                           WithoutBackticks(TextAt(step, "text"))));
+  }
+  return lines;
+}
 
 SummaryLines LinesOfFailedRun(const Judgement& judgement, const RunSummary& summary,
                               const CheckResult& failed, const History& history) {

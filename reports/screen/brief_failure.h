@@ -15,4 +15,7 @@ SummaryLines LinesOfFailedRun(const Judgement& judgement, const RunSummary& summ
 SummaryLines LinesOfFailure(const Judgement& judgement, const CheckResult& failed,
                             const History& history);
 
+/// The steps of an anomaly's story that no summary may leave out, each with its time.
+std::vector<std::string> DecidingSteps(const Anomaly& anomaly, const History& history);
+
 }  // namespace cleave

@@ -64,6 +64,9 @@ void AddAnomalyLines(const Anomaly& anomaly, const History& history, SummaryLine
   AddLines(SummaryLine::kPlain, 4,
            Format("{}: {}", anomaly.name, WhatHappened(anomaly.explanation)), lines);
   std::string evidence;
+  // A command has no operations that could tell what it met.
+  if (anomaly.detail.contains("command"))
+    evidence = Join(DecidingSteps(anomaly, history), "\n") + "\n";
   for (const uint32_t index : anomaly.operations) {
     evidence +=
         Format("{}{}\n", WhoAndWhen(history, index),

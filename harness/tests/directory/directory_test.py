@@ -293,7 +293,8 @@ class Lives(Case):
     def test_a_wrong_dump_is_quoted_and_replayed(self):
         line = f"{LEDGER} log-early {{data}}"
         said = " ".join(self.dump(1, line, line + " -").split())
-        self.assertIn('has "0 entries", but "1 entries" at the program\'s last line', said)
+        self.assertIn('has "0 entries", but it had "1 entries" when the program printed its last',
+                      said)
         self.assertIn("1 entries", self.cleave(1, "replay", self.latest, "--yes"))
         self.cleave(0, "replay", self.latest, "--yes", "--", "--dump", "echo 1 entries")
 
