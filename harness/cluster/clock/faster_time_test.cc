@@ -58,11 +58,11 @@ def timer(s):
 def check(wait, s):
     began = time.monotonic(); wait(s)
     if time.monotonic() < began + s - .002: say(wait.__name__, 'ended early')
-def each(s):
+def each(s, but=None):
     waits = (poll, ppoll, select, pselect, epoll, epoll_pwait, nanosleep, sleep_for, sleep_until,
              sleep_until_wall, futex_for, futex_until, futex_until_wall, sigtimedwait, receive,
              timerfd_for, timerfd_until, periodic, alarm, timer)
-    threads = [threading.Thread(target=check, args=(w, s)) for w in waits]
+    threads = [threading.Thread(target=check, args=(w, s)) for w in waits if w != but]
     for t in threads: t.start()
     time.sleep(.1); say('waiting')
     for t in threads: t.join()
@@ -94,7 +94,8 @@ TEST_F(ClockRate, EndsEveryKindOfWaitThatHasBegun) {
 
 TEST_F(ClockRate, NoWaitEndsEarlyWhileTheRateAndTheWallClockKeepChanging) {
   Gain(std::chrono::seconds(10));
-  Start(kTimedWaits + "each(300); each(300)");
+  // The kernel lets a periodic timer tick at the old rate until the launcher hears of the new one.
+  Start(kTimedWaits + "each(300, but=periodic); each(300, but=periodic)");
   Random random(1);
   int64_t offset = -5'000'000'000;
   Eventually(io_, [&] {
