@@ -117,7 +117,8 @@ std::shared_ptr<Cluster> ClusterOfRun(asio::io_context& io, const Plan& plan,
   nodes.capture = plan.options.capture;
   nodes.backtraces = plan.options.backtraces;
   nodes.core_files = plan.options.core_files;
-  std::shared_ptr<Cluster> cluster = MakeClusterOfBuild(io, *plan.build, nodes);
+  std::shared_ptr<Cluster> cluster =
+      MakeClusterOfBuild(io, *plan.build, nodes, FolderOfPoints(plan));
   const std::string note = NoteOnSubstitute(home);
   if (!note.empty() && !plan.brief) std::cerr << "cleave: note: " << note << "\n";
   return cluster;

@@ -53,13 +53,16 @@ void PlanPoints(Plan* plan) {
   options.nemesis = std::move(words);
 }
 
-void OpenPointBook(const Plan& plan, PointBook* book) {
-  const TestOptions& options = plan.options;
-  if (options.nemesis_interval > 0) book->interval = options.nemesis_interval;
-  if (std::ranges::none_of(options.nemesis, NamesPointFault)) return;
+std::filesystem::path FolderOfPoints(const Plan& plan) {
+  if (std::ranges::none_of(plan.options.nemesis, NamesPointFault)) return {};
   const char* shared = std::getenv(kPointsVariable);
-  const std::filesystem::path folder =
-      shared != nullptr && *shared != 0 ? shared : options.store / kPointsFolder;
+  return shared != nullptr && *shared != 0 ? shared : plan.options.store / kPointsFolder;
+}
+
+void OpenPointBook(const Plan& plan, PointBook* book) {
+  if (plan.options.nemesis_interval > 0) book->interval = plan.options.nemesis_interval;
+  const std::filesystem::path folder = FolderOfPoints(plan);
+  if (folder.empty()) return;
   const std::string name = std::filesystem::path(plan.target->name).filename();
   const std::string problem = book->Remember(folder / (name + ".json"));
   if (!problem.empty()) std::cerr << "cleave: note: " << problem << "\n";

@@ -16,6 +16,9 @@ bool WaitsForACall(const Schedule& schedule);
 /// out the shapes of these faults that the target's "avoid" rules out.
 void PlanPoints(Plan* plan);
 
+/// Where runs remember what they have struck; "" if this run strikes at no points.
+std::filesystem::path FolderOfPoints(const Plan& plan);
+
 /// Gives the book the run's rhythm, and what earlier runs of the target have struck.
 void OpenPointBook(const Plan& plan, PointBook* book);
 

@@ -24,7 +24,7 @@ struct LayeredCluster {
 }  // namespace
 
 std::shared_ptr<Cluster> MakeClusterOfBuild(asio::io_context& io, const Build& build,
-                                            LocalClusterOptions options) {
+                                            LocalClusterOptions options, const fs::path& lasting) {
   build.Require();
   const auto whole = std::make_shared<LayeredCluster>();
   if (!options.files) options.files = build.private_files;
@@ -37,9 +37,13 @@ std::shared_ptr<Cluster> MakeClusterOfBuild(asio::io_context& io, const Build& b
     UnpackScript(build, folder.path(), &*options.files);
     folder.Seal();
   }
-  if (!options.files && build.common_files)
-    whole->common.emplace(*build.common_files, options.run_directory,
-                          DataOfRun(options.run_directory));
+  if (!options.files && build.common_files) {
+    PrivateFiles files = *build.common_files;
+    std::error_code none;  // Its writer reports that.
+    if (!lasting.empty()) fs::create_directories(lasting, none);
+    if (fs::is_directory(lasting, none)) files.shared.push_back(fs::absolute(lasting));
+    whole->common.emplace(files, options.run_directory, DataOfRun(options.run_directory));
+  }
   whole->cluster = MakeLocalCluster(io, options);
   return {whole, whole->cluster.get()};
 }

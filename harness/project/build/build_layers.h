@@ -9,8 +9,10 @@ namespace cleave {
 /// The cluster of a test, a dry run or a restart. Its nodes see the frozen project, the script's
 /// files and the replaced files. Without `options.files`, they get the build's private files. The
 /// build must outlive the cluster. Throws ScriptFailure, and whatever MakeLocalCluster throws.
+/// What the controller writes into the folder `lasting` stays, although the files are protected.
 std::shared_ptr<Cluster> MakeClusterOfBuild(asio::io_context& io, const Build& build,
-                                            LocalClusterOptions options);
+                                            LocalClusterOptions options,
+                                            const std::filesystem::path& lasting = {});
 
 /// A new folder with a file system of its own, because an overlay refuses a layer that lies inside
 /// another one.
