@@ -73,7 +73,8 @@ constexpr char kPhoneProbe[] = R"(<script>onload = () => {
       if (all.length > 0) words.push(name);
       cut.push(...all.filter(isCut).map(one => one.textContent));
     }
-    const heads = [...page.querySelectorAll('#grid thead th')].map(one => one.getBoundingClientRect());
+    const heads = [...page.querySelectorAll('#grid thead th')]
+        .map(one => one.getBoundingClientRect());
     const edge = heads[0]?.right;
     if (heads.some(head => head.left < edge - 2 && head.right > edge + 2)) cut.push('a night');
     lines.push([...words, 'cut:', ...cut].join(' ') + ';');
