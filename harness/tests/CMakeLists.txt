@@ -5,10 +5,10 @@
 execute_process(COMMAND python3 -c "import os, sys; print(os.path.realpath(sys.executable))"
   WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE python OUTPUT_STRIP_TRAILING_WHITESPACE)
 set(TEST_PYTHON ${python} CACHE INTERNAL "")
-# These scripts import Debian's jsonschema or kazoo, which only the system's Python has.
+# These scripts import Debian's jsonschema, kazoo or cassandra, which only the system's Python has.
 find_program(SYSTEM_PYTHON python3 HINTS /usr/bin)
 set(with_debian_modules schemas_test.py schemas/values_test.py result/result_test.py
-  connect/contract_test.py audit/zookeeper_test.py)
+  connect/contract_test.py audit/zookeeper_test.py described/running_jvms_test.py)
 
 # cleave_python_test(NAME SCRIPT ARGUMENT…): the script gets the program before these arguments.
 function(cleave_python_test name script)

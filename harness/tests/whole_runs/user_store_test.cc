@@ -192,10 +192,10 @@ TEST_F(UserStoreEndToEnd, SigtermEndsARunWhoseStoreNeverRecovers) {
     "name": "stuck", "offers": {"register": ["read", "write"]}, "nodes": 1,
     "start": ["sleep", "1000"], "ready": ["test", "!", "-e", "asked"],
     "client": ["sh", "-c", "read line; touch asked; sleep 1000"]})");
-  const ProgramResult result =
-      RunShell("cd " + directory_.path().string() + "; " + kProgram +
-               " test stuck.json --nemesis none --concurrency 1 --recovery-time 1h 2>&1 & "
-               "until [ -e asked ]; do sleep 0.1; done; kill $!; wait $!");
+  const ProgramResult result = RunShell(
+      "cd " + directory_.path().string() + "; " + kProgram +
+      " test stuck.json --share . --nemesis none --concurrency 1 --recovery-time 1h 2>&1 & "
+      "until [ -e asked ]; do sleep 0.1; done; kill $!; wait $!");
   EXPECT_EQ(result.exit_code, 143) << result.output;
   EXPECT_THAT(result.output, HasSubstr("report: "));
   EXPECT_THAT(FileText(directory_ / "store/latest/harness.log"), HasSubstr("waits no longer"));
