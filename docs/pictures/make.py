@@ -88,7 +88,7 @@ def own_test(program: Path) -> None:
     cleave(program, page.split("$ cleave install postgres\n$ cleave ")[1].split("#")[0])
     report = Path("store/latest/report.html")
     report.write_text(report.read_text().replace(f"{Path.cwd()}/", ""))
-    photograph(str(report), "own-test.png", 760)
+    photograph(str(report), "own-test.png", 810)
 
 
 def crashes(program: Path) -> None:
