@@ -27,8 +27,8 @@ else()
   read_rows("quick|ci|slow|night")
 endif()
 
-# Here a "processor" is a tenth of a core, and the launcher gives ctest twelve for each core. A test
-# gets one more than it has used, because even one that waits needs a core at times.
+# Here a "processor" is a tenth of a core. A test gets a little more than it has used, because even
+# one that waits needs a core at times.
 file(READ ${CMAKE_CURRENT_LIST_DIR}/test_times.txt times)
 function(schedule name)
   set(cost 0)
