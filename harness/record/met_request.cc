@@ -82,6 +82,8 @@ std::string LinesOfText(std::string_view bytes) {
 }
 
 std::string UpToSecret(const std::string& text) {
+  // A login follows IDENTIFIED in MySQL, LOGIN in IMAP, ACL in Redis, and jwt or sig in NATS.
+  constexpr std::string_view kBeforeLogins[] = {"identified", "login", "acl", "pwd", "jwt", "sig"};
   const auto in_word = [](char c) {
     return isalnum(static_cast<uint8_t>(c)) || c == '_' || c == '-';
   };
@@ -89,9 +91,9 @@ std::string UpToSecret(const std::string& text) {
        (begin = std::find_if(end, text.end(), in_word)) != text.end();) {
     end = std::find_if_not(begin, text.end(), in_word);
     const std::string word = Lowercase({begin, end});
-    // A password follows IDENTIFIED in MySQL, LOGIN in IMAP, and ACL in Redis.
-    const bool announces = IsSecretName(word) || word == "identified" || word == "login" ||
-                           word == "acl" || word == "pwd" || word.contains("signature");
+    const bool announces = IsSecretName(word) || word.contains("signature") ||
+                           word.starts_with("authenticat") || word == "authorization" ||
+                           std::ranges::contains(kBeforeLogins, word);
     if (announces) return std::string(text.begin(), end) + " …";
   }
   return text;

@@ -28,6 +28,8 @@ TEST(ReadableRequest, ShowsNoPasswordThatCleaveWasNeverTold) {
        {"p\0\0\0\x0chunter2\0"s, "\x08\0\0\x03hunter2\0"s, "\0ann\0hunter2"s,
         "\x30\x14\x02\x01\x01\x60\x0f\x02\x01\x03\x04\x01u\x80\x07hunter2"s,
         "*2\r\n$4\r\nAUTH\r\n$7\r\nhunter2\r\n"s, "AUTH hunter2\r\n"s,
+        "CONNECT {\"jwt\":\"hunter2\"}\r\n"s, "GET /x?sig=hunter2 HTTP/1.1\r\n\r\n"s,
+        "Authorization: Basic hunter2\r\n"s, "1 AUTHENTICATE PLAIN hunter2\r\n"s,
         "*4\r\n$3\r\nACL\r\n$7\r\nSETUSER\r\n$1\r\nu\r\n$8\r\n>hunter2\r\n"s,
         "Q\0\0\0\x30"
         "ALTER ROLE u PASSWORD 'hunter2'\0"s,
