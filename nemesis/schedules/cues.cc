@@ -94,6 +94,7 @@ void Cues::CountFromHere(int64_t now) {
 
 void Cues::Invoked(int64_t now) {
   calls_.Invoked();
+  last_planned_ = planned_;
   postponed_ += std::exchange(late_, 0) + service_.Invoked();
   EndStep(now);
 }

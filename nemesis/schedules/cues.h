@@ -72,6 +72,11 @@ class Cues {
   std::optional<int64_t> Due(int64_t now);
   CallCue& calls() { return calls_; }
   bool AwaitsEvent() const { return Next() != nullptr && Next()->HasEvent(); }
+  /// How long after the last operation the schedule wants the next one, however long the last one
+  /// has taken. Nothing if the next one has no fixed time.
+  std::optional<int64_t> FixedGap() const {
+    return Next() == nullptr ? std::optional(planned_ - last_planned_) : std::nullopt;
+  }
   /// Moves the rest of the round.
   void Delay(int64_t time) {
     postponed_ += time;
@@ -118,7 +123,7 @@ class Cues {
   std::optional<Op> aimed_;  // by the guide, for the first of them
   size_t next_ = 0;          // the number of that step in the schedule
   int rounds_ = 0;           // how often all faults began
-  int64_t planned_ = 0, effect_ = 0;
+  int64_t planned_ = 0, last_planned_ = 0, effect_ = 0;
   int64_t ok_ = 0;   // operations that succeeded, of those that count
   int leaders_ = 0;  // LeaderWatch::changes when the events began to count
   std::string led_;  // LeaderWatch::leader at that time

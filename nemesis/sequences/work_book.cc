@@ -79,7 +79,8 @@ void WorkBook::TakeWrite(const Event& event) {
 void WorkBook::TakeJob(const Event& event) {
   if (!event.value.is_number_integer()) return;
   const auto job = event.value.get<int64_t>();
-  const bool waited = waiting_.erase(job) > 0;
+  const auto accepted = waiting_.extract(job);
+  const bool waited = !accepted.empty();
   if (job >= next_job_) {  // It is from before the run, and may stand in front of the others.
     last_progress_ = event.time;
     return;
@@ -88,9 +89,13 @@ void WorkBook::TakeJob(const Event& event) {
   newest_run_ = std::max(newest_run_, job);
   has_repetition_ = --open_runs_[job] < 0 || has_repetition_;
   if (job < first_fresh_job_ && waited) last_progress_ = event.time;
-  workers_[event.node].runs_jobs = true;
+  Worker& worker = workers_[event.node];
+  worker.runs_jobs = true;
+  worker.latency = waited ? event.time - accepted.mapped() : 0;
+  if (!last_runner_.empty()) workers_.at(last_runner_).follower = event.node;
+  last_runner_ = event.node;
   if (job < first_fresh_job_ || !(calm_ || probing_)) return;
-  workers_[event.node].owes_job = false;
+  worker.owes_job = false;
   busy_[kJobs].insert(event.node);
 }
 
@@ -221,6 +226,16 @@ bool WorkBook::IsAmidWrite(const std::string& node, double share, int64_t now) c
   return std::ranges::any_of(open_writes_ | std::views::values, [&](const auto& write) {
     return write.first == node && now - write.second >= age;
   });
+}
+
+bool WorkBook::IsAmidJob(const std::string& node, double share, int64_t now) const {
+  if (!IsWorker(node) || !workers_.at(node).runs_jobs) return true;
+  const auto runners = std::ranges::count_if(workers_ | std::views::values, &Worker::runs_jobs);
+  const auto queued = static_cast<int64_t>(Queued());
+  if (queued > runners) return true;
+  if (queued == 0 || (queued < runners && workers_.at(last_runner_).follower != node)) return false;
+  const auto age = static_cast<int64_t>(share * static_cast<double>(workers_.at(node).latency));
+  return now - waiting_.upper_bound(newest_run_)->second >= age;
 }
 
 std::vector<std::string> WorkBook::Workers() const {

@@ -61,6 +61,9 @@ class WorkBook {
   /// Whether a write on the node has been open for this share of the time that its last one took.
   /// True if the node has no writes.
   bool IsAmidWrite(const std::string& node, double share, int64_t now) const;
+  /// The same for a job. A worker logs only a job's end, so it counts as busy if jobs wait for all
+  /// workers, or if one waits and it is the worker's turn. True if the node runs no jobs.
+  bool IsAmidJob(const std::string& node, double share, int64_t now) const;
 
   bool has_effects() const { return has_effects_; }
   bool IsWorker(const std::string& node) const { return workers_.contains(node); }
@@ -97,7 +100,9 @@ class WorkBook {
   };
   struct Worker {
     bool runs_jobs = false, owes_job = false, works = false;
-    int acquires = 0;  // since the last fault
+    int acquires = 0;      // since the last fault
+    int64_t latency = 0;   // of its last job, from the acceptance on
+    std::string follower;  // who last ran the job after one of this worker's
   };
   struct Lock {
     std::map<std::string, Holder> holders;  // by node
@@ -121,6 +126,7 @@ class WorkBook {
   std::map<std::string, Server> servers_;
   std::map<int64_t, std::pair<std::string, int64_t>> open_writes_;  // by process: node and time
   std::map<std::string, Worker> workers_;
+  std::string last_runner_;  // of a job
   std::map<std::string, Lock> locks_;
   std::set<std::string> expected_locks_;
   std::array<std::set<std::string>, 3> busy_;

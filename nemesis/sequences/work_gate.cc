@@ -78,7 +78,8 @@ bool WorkGate::Holds(const std::string& fault, const Json& nodes, int64_t now) {
   if (resumed_ || has_stopped_) return false;
   if (!book.calm()) return healed_ >= 0 && now - healed_ < longest_fault_;
   if (schedule_ != nullptr) {
-    const bool is_race = now - book.calm_since() < kSecond || schedule_->AwaitsEvent();
+    const int64_t gap = schedule_->FixedGap().value_or(now - book.calm_since());
+    const bool is_race = (gap >= 0 && gap < kSecond) || schedule_->AwaitsEvent();
     const FaultInfo* const row = FindFault(fault);
     if (healed_ < 0 || is_race || row == nullptr || !row->Has(kEndsServers)) return false;
   }

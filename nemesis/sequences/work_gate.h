@@ -2,7 +2,7 @@
 // a restart could cure a worker that an earlier fault has stopped for good.
 //
 // A schedule's times are the user's choice, so only a step that ends a server waits. One that
-// comes at an event, or within a second of a healing, is meant as a race and does not.
+// comes at an event, or is planned within a second of a healing, is meant as a race and does not.
 #pragma once
 
 #include <optional>

@@ -1,8 +1,8 @@
 // Fits the steps of sequences to the work of an application: each fault meets work, and the work
 // must resume before the next one.
 //
-// A fault at an instance comes in the middle of a write. A step with "queue": "full" comes while
-// jobs wait in the store, and one with "empty" while the workers wait for jobs.
+// A fault at an instance comes in the middle of a write or a job. A step with "queue": "full" comes
+// while jobs wait in the store, and one with "empty" while the workers wait for jobs.
 #pragma once
 
 #include <optional>
@@ -41,7 +41,7 @@ class WorkSteps {
   bool MayHaveWorker(const StackRole& role) const;
 
  private:
-  enum Moment : uint8_t { kAmidWrite, kFullQueue, kFullQueueInPause, kEmptyQueue };
+  enum Moment : uint8_t { kAmidWork, kFullQueue, kFullQueueInPause, kEmptyQueue };
 
   ScheduledFault WaitFor(Moment moment) const;
   bool HasCome(Moment moment, const std::string& old, int64_t now);

@@ -115,6 +115,13 @@ class Faults(Production):
         said = self.loses_a_job("sigterm", "deploy")
         self.assertIn("Or it ran, and its worker ended before the line had reached the log", said)
 
+    def test_a_deployment_meets_a_job_although_the_workers_mostly_wait(self) -> None:
+        stack = self.queue("sigterm")
+        stack["roles"]["worker"]["nodes"] = 2
+        said = self.says(1, stack, "--rate", 1, "--concurrency", 1, "--sequences", "deploy",
+                         "--recovery-time", "3s", "--no-audit")
+        self.assertRegex(said, r"Job \d+ was accepted, and never ran")
+
     def test_one_child_of_a_pool_dies(self):
         self.loses_a_job("child", "crash-child")
 

@@ -74,7 +74,8 @@ class Saboteur(Case):
         # A short patience would blame a right application on a busy machine.
         done = subprocess.run(
             [CLEAVE, "test", "app.json", "--rate", "20", "--concurrency", "2", "--no-audit",
-             "--nemesis-interval", "1s", "--recovery-time", "15s" if sin else "60s", *words],
+             "--nemesis-interval", "1s", "--recovery-time", "15s" if sin else "60s", "--seed", "1",
+             *words],
             cwd=folder, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=600)
         said = " ".join((done.stdout + done.stderr).split())
         logs = [log.read_text() for log in folder.glob("store/latest/nodes/*/server.log")]
@@ -112,14 +113,16 @@ class Some(Saboteur):
         self.assertGreaterEqual(self.struck, 2)
 
     def test_random_faults_and_schedules_wait_for_the_work_too(self):
-        # After a slow healing, a kill at a fixed time would come at once and count as a race.
-        faults = [{"after": {"ms": ms}, "f": f, "value": {"nodes": [role]}} for ms, f, role in [
-            (2000, "start-kill", "db"), (1000, "stop-kill", "db"),
-            (2000, "start-kill", "app"), (1000, "stop-kill", "app")]]
+        # The time of the second kill has passed when the store is back, as after a slow restart.
+        db, app = ({"value": {"nodes": [role]}} for role in ("db", "app"))
+        faults = [{"after": {"log": "done 0002"}, "f": "start-kill", **db},
+                  {"after": {"ms": 1000}, "f": "stop-kill", **db},
+                  {"at": 0.1, "f": "start-kill", **app},
+                  {"after": {"ms": 1000}, "f": "stop-kill", **app}]
         schedule = self.folder / "schedule.json"
         schedule.write_text(json.dumps({"faults": faults}))
-        ways = {"": ["--schedule", schedule, "--time-limit", "8s"],
-                "second-log": ["--nemesis", "kill:db,kill:app", "--time-limit", "12s"]}
+        ways = {"": ["--schedule", schedule, "--time-limit", "25s"],
+                "second-log": ["--nemesis", "kill:db,kill:app", "--time-limit", "25s"]}
         cases = [("jobs", sin, who, habit) for habit in ways
                  for sin, who in [("store", "n2 n3"), ("store", "n3"), ("", "")]]
         self.expect_right(cases, lambda case: ways[case[3]])

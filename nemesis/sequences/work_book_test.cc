@@ -1,0 +1,61 @@
+// The law of the aim at a worker, on simulated queues: it is hit, and only while it has a job.
+#include "nemesis/sequences/work_book.h"
+
+#include <gtest/gtest.h>
+
+#include <format>
+
+#include "harness/base/random.h"
+#include "harness/run/generator.h"
+
+namespace cleave {
+namespace {
+
+void RecordJob(WorkBook* book, const std::string& f, const std::string& node, int64_t job,
+               int64_t time) {
+  Event event;
+  event.time = time;
+  event.f = f;
+  event.node = node;
+  event.value = job;
+  book->Take(event, true);
+  event.type = EventType::kOk;
+  book->Take(event, true);
+}
+
+TEST(WorkBook, AWorkerOfASlowClientIsAmidAJobOnlyWhileItHasOne) {
+  for (uint64_t seed = 0; seed < 100; ++seed) {
+    Random random = Random::For(seed, "jobs");
+    const int64_t workers = random.Between(1, 4), gap = random.Between(200, 2000) * kMillisecond;
+    const int64_t length = random.Between(10, 190) * kMillisecond;
+    // A broker either serves the worker that has waited longest, or the one that came last.
+    const bool take_turns = random.Chance(0.5);
+    WorkBook book(20 * kSecond, {}, true);
+    for (int64_t job = 0; job < 4 * workers; ++job) {
+      const int64_t accepted = job * gap;
+      const auto holder = std::format("n{}", take_turns || job < workers ? job % workers : 0);
+      const auto expect_busy = [&](const std::string& busy, int64_t now) {
+        if (job <= 2 * workers) return;  // The book must first see the order.
+        for (const std::string& node : book.Workers())
+          EXPECT_EQ(book.IsAmidJob(node, 0.5, now), node == busy) << "seed " << seed;
+      };
+      expect_busy("", accepted - 1);
+      RecordJob(&book, "enqueue", "store", job, accepted);
+      expect_busy("", accepted + length / 4);
+      expect_busy(holder, accepted + length * 3 / 4);
+      RecordJob(&book, "dequeue", holder, job, accepted + length);
+    }
+  }
+}
+
+TEST(WorkBook, EachWorkerIsAmidAJobBehindAFullQueue) {
+  WorkBook book(20 * kSecond, {}, true);
+  for (int64_t job = 0; job < 8; ++job) RecordJob(&book, "enqueue", "store", job, 0);
+  RecordJob(&book, "dequeue", "n1", 0, kSecond);
+  RecordJob(&book, "dequeue", "n2", 1, kSecond);
+  EXPECT_TRUE(book.IsAmidJob("n1", 0.5, kSecond));
+  EXPECT_TRUE(book.IsAmidJob("n2", 0.5, kSecond));
+}
+
+}  // namespace
+}  // namespace cleave
