@@ -94,7 +94,7 @@ train() {
   ln -s "$folder/lib" "$work/lib"
   launcher "$work/bin" "-XX:DumpLoadedClassList=\"\$(mktemp -p $(quoted "$work/lists"))\""
   local code=0
-  "$@" --bin "$work/bin" --store "$work/store" >"$work/log" 2>&1 9<&- || code=$?
+  "$@" --bin "$work/bin" --share "$work/lists" --store "$work/store" >"$work/log" 2>&1 9<&- || code=$?
   local lists=("$work"/lists/*)
   [ "$code" -le 2 ] && [ ${#lists[@]} -gt 0 ] || return 1 # Any verdict will do.
   # A kill may have cut a list's last line. Ids hold only within one list.
