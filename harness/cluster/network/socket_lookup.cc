@@ -2,7 +2,6 @@
 #include "harness/cluster/network/socket_lookup.h"
 
 #include <arpa/inet.h>
-#include <linux/inet_diag.h>
 #include <linux/sock_diag.h>
 #include <netinet/tcp.h>
 
@@ -26,7 +25,7 @@ inet_diag_req_v2 SocketQuery(const NewFlow& flow, uint8_t family) {
 
 SocketLookup::SocketLookup() {
   // Only a dump tells a missing kernel module from a missing socket.
-  for (const bool udp : {false, true}) LoopbackAddressFor({.udp = udp});
+  for (const bool udp : {false, true}) Listeners(udp);
 }
 
 bool SocketLookup::Takes(const NewFlow& flow) {
@@ -46,17 +45,24 @@ bool SocketLookup::Takes(const NewFlow& flow) {
 }
 
 std::optional<uint32_t> SocketLookup::LoopbackAddressFor(const NewFlow& flow) {
-  for (const uint8_t family : {AF_INET, AF_INET6}) {
-    NetlinkRequest request(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, SocketQuery(flow, family));
-    for (const std::string& answer : netlink_.Exchange({&request, 1}, "listing sockets")) {
-      inet_diag_msg socket = {};
-      answer.copy(reinterpret_cast<char*>(&socket), sizeof socket);
-      // Java binds ::ffff:127.0.0.2.
-      const uint32_t address = socket.id.idiag_src[family == AF_INET ? 0 : 3];
-      if (ntohl(address) >> 24 == IN_LOOPBACKNET) return address;
-    }
+  for (const inet_diag_msg& socket : Listeners(flow.udp, ntohs(flow.port))) {
+    // Java binds ::ffff:127.0.0.2.
+    const uint32_t address = socket.id.idiag_src[socket.idiag_family == AF_INET ? 0 : 3];
+    if (ntohl(address) >> 24 == IN_LOOPBACKNET) return address;
   }
   return std::nullopt;
+}
+
+std::vector<inet_diag_msg> SocketLookup::Listeners(bool udp, uint16_t port) {
+  NewFlow flow = {.udp = udp};
+  flow.port = htons(port);
+  std::vector<inet_diag_msg> sockets;
+  for (const uint8_t family : {AF_INET, AF_INET6}) {
+    NetlinkRequest request(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, SocketQuery(flow, family));
+    for (const std::string& answer : netlink_.Exchange({&request, 1}, "listing sockets"))
+      answer.copy(reinterpret_cast<char*>(&sockets.emplace_back()), sizeof(inet_diag_msg));
+  }
+  return sockets;
 }
 
 }  // namespace cleave

@@ -2,6 +2,7 @@
 // that is no server waits for a child or for input, or when nothing new has happened for a while.
 #include "harness/project/script/watch_start.h"
 
+#include <arpa/inet.h>
 #include <fcntl.h>
 #include <sys/syscall.h>
 
@@ -16,11 +17,12 @@
 #include "harness/base/status.h"
 #include "harness/base/suggest.h"
 #include "harness/cluster/network/local_network.h"
+#include "harness/cluster/network/net_namespace.h"
+#include "harness/cluster/network/socket_lookup.h"
 #include "harness/cluster/view/file_view.h"
 #include "harness/project/script/find_servers.h"
 #include "harness/project/script/traced_shell.h"
 #include "harness/record/logins/secrets.h"
-#include "harness/run/nodes/socket_table.h"
 
 namespace cleave {
 namespace {
@@ -50,10 +52,17 @@ ThreadState StateOfThread(pid_t pid) {
   return of_server ? ThreadState::kSleeps : ThreadState::kWaits;
 }
 
+SocketLookup LookupIn(int net_namespace) {
+  const InNetNamespace inside(net_namespace);
+  return {};
+}
+
 class StartWatcher {
  public:
   StartWatcher(const WatchedLines& watched, const TracedShell::Place& place)
-      : watched_(watched), shell_(watched.lines, place, &seen_) {}
+      : watched_(watched),
+        sockets_(LookupIn(place.network)),
+        shell_(watched.lines, place, &seen_) {}
 
   SeenStart Watch() {
     for (size_t line = 0; line < watched_.lines.size(); ++line) {
@@ -187,15 +196,21 @@ class StartWatcher {
     if (was_unfinished && seen_.unfinished.empty()) news_ = WatchClock::now();
   }
 
-  /// The processes that listen on each address and port.
-  std::map<std::pair<std::string, int>, std::set<pid_t>> Listeners() const {
-    const std::string table = shell_.Proc() + "/net/tcp";
-    std::map<fs::path, std::pair<std::string, int>> places;
-    for (const auto& socket : ParseSocketTable(ContentOfFile(table) + ContentOfFile(table + "6"))) {
-      if (socket.listens)
-        places[Format("socket:[{}]", socket.inode)] = {socket.address, socket.port};
+  /// The address of a socket, in the kernel's words, and its port.
+  using Place = std::pair<std::array<uint32_t, 4>, int>;
+
+  /// The processes that listen at each place.
+  std::map<Place, std::set<pid_t>> Listeners() {
+    std::map<fs::path, Place> places;
+    for (const inet_diag_msg& socket : sockets_.Listeners(false)) {
+      const auto* const words = socket.id.idiag_src;
+      // The same address of IPv4 may be in a socket of either family.
+      const bool mapped = socket.idiag_family == AF_INET6 && IN6_IS_ADDR_V4MAPPED(words);
+      places[Format("socket:[{}]", socket.idiag_inode)] = {
+          mapped ? Place::first_type{words[3]} : std::to_array(socket.id.idiag_src),
+          ntohs(socket.id.idiag_sport)};
     }
-    std::map<std::pair<std::string, int>, std::set<pid_t>> listeners;
+    std::map<Place, std::set<pid_t>> listeners;
     for (const auto& [pid, program] : shell_.threads()) {
       const bool is_process = syscall(SYS_tgkill, pid, pid, 0) == 0;
       if (program < 0 || !is_process) continue;
@@ -229,6 +244,7 @@ class StartWatcher {
 
   const WatchedLines& watched_;
   SeenStart seen_;
+  SocketLookup sockets_;
   TracedShell shell_;
   FoundServers found_;
   WatchClock::time_point news_;  // when a port or a command was last seen for the first time
