@@ -49,7 +49,9 @@ class Case(unittest.TestCase):
         return done.stdout + done.stderr
 
     def run_store(self, code, store, *arguments):
-        return self.cleave(code, "test", self.write("store.json", store), "--keep-data",
+        """Every run draws the same faults and operations, so that no test depends on their luck."""
+        seed = [] if "--seed" in arguments else ["--seed", 1]
+        return self.cleave(code, "test", self.write("store.json", store), "--keep-data", *seed,
                            *arguments)
 
     def stored(self, name):

@@ -30,7 +30,7 @@ class HttpCase(Case):
         (self.folder / "shared.db").unlink(missing_ok=True)
         return {"name": "web", "nodes": 1, "ports": {"port": 7000}, "ready": "tcp://{ip}:{port}",
                 "start": [sys.executable, str(SERVER), "{ip}", "{dir}", *habits],
-                "client": {"register": register()}, **fields}
+                "shared_paths": ["."], "client": {"register": register()}, **fields}
 
     def written(self):
         with closing(sqlite3.connect(self.folder / "shared.db")) as database:

@@ -52,6 +52,16 @@ class StormCase(BareCase):
         return self.run_store(code, store, "--nemesis", f"storm:{shape}", "--time-limit", "4m",
                               "--nemesis-interval", "500ms", "--rate", "100", *arguments)
 
+    def play(self, code, store, rounds, *arguments, then=()):
+        """Repeats these recorded rounds after the plain ones."""
+        drawn = [{"round": number, "members": 3, "seed": number, **one}
+                 for number, one in enumerate(rounds, 4)]
+        storm = {"shape": "leaders", "rounds": [one["round"] for one in drawn], "drawn": drawn}
+        schedule = self.write("storm.json", {"faults": [
+            {"at": 0.5, "f": "start-storm", "value": storm}, *then]})
+        return self.run_store(code, store, "--schedule", schedule, "--time-limit", "3m",
+                              "--rate", "100", "--no-audit", *arguments)
+
     def evidence(self):
         return self.values("stop-storm")[0]["evidence"]
 
@@ -80,7 +90,7 @@ class Leader(StormCase):
 
     def test_a_vote_for_the_longer_log_loses_a_write_without_any_restart(self):
         store = self.raft(QUICK, REPAIRS_OF_GUIDE[2][::-1])
-        self.storm(1, store, "leaders", "--storm-without", "kill", "--recovery-time", "20s")
+        self.play(1, store, [{"tail": 50}, {"returns": False}], "--recovery-time", "20s")
         self.assertEqual(self.values("storm-crash"), [])
 
     def test_a_replica_that_stops_quietly_is_found(self):
@@ -89,8 +99,8 @@ class Leader(StormCase):
         link = self.links.get(peer)
         if self.port == 9001 and len(self.data) > 250:
             return print("giving up", flush=True)\n""")
-        said = self.storm(1, self.raft(QUICK, stops), "leaders", "--recovery-time", "8s",
-                          "--no-audit")
+        said = self.play(1, self.raft(QUICK, stops), [{"long-absence": True}, {}, {}],
+                         "--recovery-time", "8s")
         self.assertRegex(said, r"majority-unavailable: n1 and n. were a connected majority")
         self.assertIn("giving up", self.check("majorities")["anomalies"][0]["explanation"])
         self.assertIn("the majority still did not serve", self.stored("report.html"))
@@ -176,12 +186,19 @@ class Joined(StormCase):
         self.assertEqual(self.check("majorities")["anomalies"], [])
 
     def test_a_wrong_clock_is_no_excuse_for_timers_that_stand_still(self):
-        said = self.storm(1, self.raft(QUICK, *PLANTED["wall-clock"]), "leaders,clock:backwards",
-                          "--recovery-time", "6s", "--no-audit")
+        back = {"nodes": ["n1", "n2", "n3"], "change": "backwards", "ms": 3_600_000}
+        # A heartbeat would otherwise set the timers by the new time.
+        keeps = ("self.election_at = time.time() + ELECTION_TIMEOUT * random.uniform(1, 2)",
+                 'self.election_at = max(getattr(self, "election_at", 0), '
+                 "time.time() + ELECTION_TIMEOUT * random.uniform(1, 2))")
+        store = self.raft(QUICK, *PLANTED["wall-clock"], keeps)
+        said = self.play(1, store, [{}], "--recovery-time", "6s", then=[
+            {"after": {"ok": 100}, "f": "start-clock", "value": back}])
         self.assertRegex(said, r"(?s)majority-unavailable: .*The fault `clock n")
 
     def test_a_lease_from_a_late_answer_gives_a_stale_read_whose_story_has_the_round(self):
-        self.storm(1, self.raft(QUICK, *PLANTED["late-lease"]), "leaders", "--no-audit")
+        store = self.raft(QUICK, *PLANTED["late-lease"])
+        self.play(1, store, [{"late-answers": "before-waking"}])
         story = self.check("linearizable")["anomalies"][0]["detail"]["story"]
         self.assertRegex(json.dumps(story), r"Round \d+: n. (woke up|and n. were connected)")
 

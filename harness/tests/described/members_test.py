@@ -34,7 +34,7 @@ class Members(ToyCase):
         note = "{node} {leader_node} $(ls {data}/old 2>/dev/null | wc -l) >>calls"
         store = self.toy("all-serve", "gossips", leader=shell(leader),
                          leave=shell(f"echo leave {note}; {leave}"),
-                         join=shell(f"echo join {note}"))
+                         join=shell(f"echo join {note}"), shared_paths=["."])
         script = ('{joining} && echo start {node} {members} >>{dir}/starts; '
                   '{joining} || touch old; exec "$@"')
         return store | {"start": [*shell(script), "-", *store["start"]]}
@@ -124,7 +124,7 @@ class MemberVerdicts(ToyCase):
         """The server runs in the background of the script."""
         store = self.toy("all-serve", "gossips", **{
             "leader": shell("[ {node} = n1 ]"), "join": ["true"], "leave": ["true"],
-            "membership_timeout": "1s"} | fields)
+            "membership_timeout": "1s", "shared_paths": ["."]} | fields)
         return store | {"start": [*shell(f'"$@" & {script}; wait'), "-", *store["start"]]}
 
     def test_a_store_that_a_removal_has_stopped_did_not_recover(self) -> None:
