@@ -40,7 +40,11 @@ void WorkBook::Take(const Event& event, bool calm) {
     const auto job = event.value.get<int64_t>();
     next_job_ = std::max(next_job_, job + 1);
     if (event.type == EventType::kInvoke) ++open_runs_[job];
-    if (event.type == EventType::kOk && run_early_.erase(job) == 0) waiting_[job] = event.time;
+    if (event.type == EventType::kOk && run_early_.erase(job) == 0) {
+      if (job >= first_fresh_job_ && !HasFreshJob() && busy_[kJobs].empty())
+        last_progress_ = event.time;
+      waiting_[job] = event.time;
+    }
   }
   if (event.type != EventType::kOk) return;
   if (event.f == kStillHolds && (calm_ || probing_)) busy_[kLocks].insert(event.node);
@@ -91,7 +95,8 @@ void WorkBook::TakeJob(const Event& event) {
   if (job < first_fresh_job_ && waited) last_progress_ = event.time;
   Worker& worker = workers_[event.node];
   worker.runs_jobs = true;
-  worker.latency = waited ? event.time - accepted.mapped() : 0;
+  if (waited && (worker.latency == 0 || event.time - accepted.mapped() < worker.latency))
+    worker.latency = event.time - accepted.mapped();
   if (!last_runner_.empty()) workers_.at(last_runner_).follower = event.node;
   last_runner_ = event.node;
   if (job < first_fresh_job_ || !(calm_ || probing_)) return;
@@ -229,7 +234,7 @@ bool WorkBook::IsAmidWrite(const std::string& node, double share, int64_t now) c
 }
 
 bool WorkBook::IsAmidJob(const std::string& node, double share, int64_t now) const {
-  if (!IsWorker(node) || !workers_.at(node).runs_jobs) return true;
+  if (!IsWorker(node) || workers_.at(node).latency == 0) return true;
   const auto runners = std::ranges::count_if(workers_ | std::views::values, &Worker::runs_jobs);
   const auto queued = static_cast<int64_t>(Queued());
   if (queued > runners) return true;

@@ -62,7 +62,7 @@ class WorkBook {
   /// True if the node has no writes.
   bool IsAmidWrite(const std::string& node, double share, int64_t now) const;
   /// The same for a job. A worker logs only a job's end, so it counts as busy if jobs wait for all
-  /// workers, or if one waits and it is the worker's turn. True if the node runs no jobs.
+  /// workers, or if one waits and it is the worker's turn. True if none of its jobs has waited.
   bool IsAmidJob(const std::string& node, double share, int64_t now) const;
 
   bool has_effects() const { return has_effects_; }
@@ -88,7 +88,8 @@ class WorkBook {
   int64_t first_effect() const { return first_effect_; }  // since the first event; -1: none yet
   int64_t last_fault() const { return last_fault_; }      // that was no probe; -1: none yet
   int64_t calm_since() const { return calm_since_; }
-  /// When an older job has last run. The fresh ones may be waiting behind those.
+  /// When an older job has last run, because the fresh ones may be waiting behind those. Or when
+  /// the first fresh one came, because the workers had nothing to do until then.
   int64_t last_progress() const { return std::max(calm_since_, last_progress_); }
 
  private:
@@ -101,7 +102,7 @@ class WorkBook {
   struct Worker {
     bool runs_jobs = false, owes_job = false, works = false;
     int acquires = 0;      // since the last fault
-    int64_t latency = 0;   // of its last job, from the acceptance on
+    int64_t latency = 0;   // of its quickest job that has waited, from the acceptance on
     std::string follower;  // who last ran the job after one of this worker's
   };
   struct Lock {

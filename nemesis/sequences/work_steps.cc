@@ -26,7 +26,7 @@ bool WorkSteps::MayHaveWorker(const StackRole& role) const {
 }
 
 ScheduledFault WorkSteps::WaitFor(Moment moment) const {
-  constexpr double kBeats[] = {4, 1, 10, 10};
+  constexpr double kBeats[] = {2, 10, 1, 10, 10};
   return WaitStep(Cue::kMoment, kBeats[moment]);
 }
 
@@ -39,8 +39,10 @@ void WorkSteps::AddWaits(const RoleTurn& turn, FaultSteps* steps) {
     const Json queue = step.value.contains("queue") ? TakeMember("queue", &step.value) : Json();
     std::optional<Moment> moment;
     if (!queue.is_null()) moment = queue == "full" ? kFullQueue : kEmptyQueue;
-    if (strikes && !has_struck && on_instance && step.names == "old") moment = kAmidWork;
+    if (strikes && !has_struck && on_instance && step.names == "old") moment = kAmidWrite;
     if (rules_.book != nullptr && step.recast) steps->push_back(WaitStep(Cue::kWork));
+    if (moment == kAmidWrite && MayHaveWorker(*turn.role))
+      steps->push_back(WaitFor(moments_.emplace_back(kAmidJob)));
     if (rules_.book != nullptr && moment) steps->push_back(WaitFor(moments_.emplace_back(*moment)));
     has_struck = !step.recast && (has_struck || strikes);
     steps->push_back(std::move(step));
@@ -52,10 +54,9 @@ bool WorkSteps::HasCome(Moment moment, const std::string& old, int64_t now) {
   constexpr size_t kFull = 8;  // more than the workers usually have in their hands
   constexpr int64_t kToFallAsleep = kSecond / 2;
   WorkBook& book = *rules_.book;
-  if (moment == kAmidWork) {
-    const double share = kSharesOfWork[strikes_ % std::size(kSharesOfWork)];
-    return book.IsAmidWrite(old, share, now) && book.IsAmidJob(old, share, now);
-  }
+  const double share = kSharesOfWork[strikes_ % std::size(kSharesOfWork)];
+  if (moment == kAmidWrite) return book.IsAmidWrite(old, share, now);
+  if (moment == kAmidJob) return book.IsAmidJob(old, share, now);
   if (book.next_job() == 0) return true;
   if (moment != kEmptyQueue) return book.Queued() >= kFull;
   book.RestUntilFault();
@@ -94,7 +95,7 @@ void WorkSteps::Waited(const Cue& cue, bool happened, FaultSteps* rest) {
   if (cue.paced == Cue::kMoment) {
     const Moment moment = moments_.front();
     moments_.pop_front();
-    strikes_ += moment == kAmidWork;
+    strikes_ += moment == kAmidWrite;
     empty_since_ = -1;
     // Quick workers keep their queue empty, so they are paused until the store has failed.
     const std::vector<std::string> workers = rules_.book->Workers();

@@ -41,7 +41,7 @@ class WorkSteps {
   bool MayHaveWorker(const StackRole& role) const;
 
  private:
-  enum Moment : uint8_t { kAmidWork, kFullQueue, kFullQueueInPause, kEmptyQueue };
+  enum Moment : uint8_t { kAmidWrite, kAmidJob, kFullQueue, kFullQueueInPause, kEmptyQueue };
 
   ScheduledFault WaitFor(Moment moment) const;
   bool HasCome(Moment moment, const std::string& old, int64_t now);

@@ -23,14 +23,16 @@ class SimulatedApplication {
                                        !serves);
   }
 
-  /// Each node works once, and then a fault stops these for good.
-  void Strike(const std::set<std::string>& stopped, int64_t restart_time) {
+  /// Each node works once, and then a fault stops these for good. The first job after it comes only
+  /// after the silence.
+  void Strike(const std::set<std::string>& stopped, int64_t restart_time, int64_t silence) {
     for (const std::string& node : names_) {
       for (int i = 0; i < 5; ++i) Tick(node);
     }
     Fault("start-pause", {});
     Fault("stop-pause", {});
     stopped_ = stopped;
+    if (work_ == WorkBook::kJobs) now_ += silence;
     ready_at_ = now_ + restart_time;
   }
 
@@ -108,7 +110,7 @@ TEST(WorkWait, BlamesThoseThatHaveStoppedAndNoStandby) {
       if (random.Chance(0.3)) stopped.insert("n" + std::to_string(i));
     }
     SimulatedApplication application(work, nodes);
-    application.Strike(stopped, random.Between(0, 15 * kSecond));
+    application.Strike(stopped, random.Between(0, 15 * kSecond), random.Between(0, 60 * kSecond));
     const Json blame = application.Wait();
     if (work == WorkBook::kLocks && std::ssize(stopped) == nodes) {
       EXPECT_EQ(At(blame, "locks"), Json::array({""})) << "seed " << seed;

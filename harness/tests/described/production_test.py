@@ -119,7 +119,7 @@ class Faults(Production):
         stack = self.queue("sigterm")
         stack["roles"]["worker"]["nodes"] = 2
         said = self.says(1, stack, "--rate", 1, "--concurrency", 1, "--sequences", "deploy",
-                         "--recovery-time", "3s", "--no-audit")
+                         "--rounds", 3, "--recovery-time", "3s", "--no-audit")
         self.assertRegex(said, r"Job \d+ was accepted, and never ran")
 
     def test_one_child_of_a_pool_dies(self):
