@@ -102,9 +102,11 @@ class BuildWatch : public RecordPart {
     for (const fs::path& file : FilesOfField(script_ != nullptr ? "script" : "start")) {
       if (IsCodeFile(file)) Note(file, &files_);
     }
-    // No watch of the folder hears of a file that is mounted over one of its own.
+    // No watch of the folder hears of a file that is mounted over one of its own, or elsewhere.
     for (const auto& [file, other] : plan.replaced_files) {
-      if (!bin_.empty() && LiesBelow(file, bin_)) from_bin_.insert(file);
+      if (bin_.empty()) break;
+      if (LiesBelow(file, bin_)) from_bin_.insert(file);
+      if (LiesBelow(other, bin_)) server_from_bin_ = true;
     }
     if (file_.empty()) return;
     Note(file_, &inputs_);

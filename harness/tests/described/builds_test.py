@@ -277,7 +277,7 @@ class Fixes(BuildCase):
                     if "broken" not in build(): self[key] = value
             serve(Client)""")
         self.build(".", "broken")
-        self.describe("./kvd")
+        self.describe("./kvd", shared_paths=[".large"])
         compare = [*self.failed_run(), "--runs", "1", "--jobs"]
         self.build(".", "tiring")
         brief = ["--", "--recovery-time", "1s"]
@@ -289,8 +289,8 @@ class Fixes(BuildCase):
                          r"(?s)alone did not confirm.*new build: failed 0 of 1; 1 undecided\n")
 
     def once(self, kind):
-        """Builds a fixed server, of which only the first start is of this kind."""
-        self.build(".", f'$(mkdir "{self.folder}/once" && echo {kind} || echo fixed)')
+        """Builds a fixed server, of which only the first start is of this kind. Share .large."""
+        self.build(".", f'$(mkdir "{self.folder}/.large/once" && echo {kind} || echo fixed)')
 
     def test_an_undecided_run_is_repeated(self):
         self.write("client.py", CLIENT.replace("serve(Client)", (
@@ -300,7 +300,7 @@ class Fixes(BuildCase):
             "serve(Busy if 'busy' in open(sys.argv[1] + '/build').read() else Client)"
         )).replace("import serve", "import Fail, serve"))
         self.build(".", "broken")
-        self.describe("./kvd")
+        self.describe("./kvd", shared_paths=[".large"])
         compare = self.failed_run()
         self.once("busy")
         said = self.cleave(0, *compare, "--jobs", "2", "--", "--recovery-time", "3s")
@@ -478,6 +478,8 @@ class SuiteBuilds(BuildCase):
         first = subprocess.check_output([*git, "rev-parse", "HEAD"], text=True).strip()
         self.write("client.py", f"import subprocess\nsubprocess.run({git!r} + "
                                 f"['commit', '--allow-empty', '-qm', 'Later'])\n{CLIENT}")
+        file = json.loads((self.folder / "kv.json").read_text())
+        self.write("kv.json", file | {"shared_paths": [".git"]})
         self.suite(0, "--output", "out")
         self.assertIn(b"Later", subprocess.check_output([*git, "log"]))
         runs = (self.folder / "out/runs.jsonl").read_text().splitlines()
