@@ -285,7 +285,7 @@ class Browser : public ::testing::Test {
     std::ofstream(file, std::ios::binary) << page;
     const std::string server = "cd \"" + file.parent_path().string() + "\" && " + kWhileServed;
     const std::string command =
-        (served_ ? server : "") + "timeout -k 5 120 " + Chromium() +
+        (served_ ? server : "") + "timeout -k 5 600 " + Chromium() +
         " --headless --no-sandbox --disable-gpu --disable-quic --no-first-run"
         " --disable-background-networking --disable-component-update --disable-sync"
         " --virtual-time-budget=30000 --window-size=" +

@@ -28,7 +28,7 @@ else()
 endif()
 
 # Here a "processor" is a tenth of a core. A test gets a little more than it has used, because even
-# one that waits needs a core at times.
+# one that waits needs a core at times. The launcher hands out twelve for each core.
 file(READ ${CMAKE_CURRENT_LIST_DIR}/test_times.txt times)
 function(schedule name)
   set(cost 0)
@@ -44,6 +44,11 @@ function(schedule name)
 endfunction()
 
 set(measure_script ${CMAKE_CURRENT_LIST_DIR}/test_times.py)
+# Linux shares the cores among sessions, and each node has its own. In ctest's session, all
+# controllers and all servers of the tests together would get as much as one node. `timeout` only
+# passes ctest's end on to all programs of a test, as Ctrl-C would.
+set(in_own_session setpriv --pdeathsig INT setsid timeout 0)
+
 function(add_test name)
   set(first quick)
   foreach(label pattern IN ZIP_LISTS labels patterns)
@@ -55,10 +60,10 @@ function(add_test name)
   if(NOT first MATCHES "quick|jvm")
     return()
   elseif(DEFINED ENV{CLEAVE_TIMES_LOG})
-    _add_test("${name}" $ENV{CLEAVE_TIMES_PYTHON} -BS ${measure_script}
+    _add_test("${name}" ${in_own_session} $ENV{CLEAVE_TIMES_PYTHON} -BS ${measure_script}
       run $ENV{CLEAVE_TIMES_LOG} "${name}" ${ARGN})
   else()
-    _add_test("${name}" ${ARGN})
+    _add_test("${name}" ${in_own_session} ${ARGN})
   endif()
   if(DEFINED ENV{CLEAVE_BY_TIMES})
     schedule("${name}")

@@ -139,7 +139,7 @@ run_chosen() {
     grep -vxFf <(results_in "$2" | awk '$1 != "skipped" { print $4 }')) || return 0
   echo "cleave: running $(wc -l <<<"$numbers") tests"
   env "${variables[@]}" ctest --test-dir "$1" --output-on-failure --no-tests=error \
-    -I "0,0,1,$(paste -sd , <<<"$numbers")" "-j${3:-$((10 * $(nproc)))}" "${ctest_options[@]}" 2>&1 9>&- |
+    -I "0,0,1,$(paste -sd , <<<"$numbers")" "-j${3:-$((12 * $(nproc)))}" "${ctest_options[@]}" 2>&1 9>&- |
     tee -a "$2" | show_progress
 }
 
@@ -295,7 +295,7 @@ selftest() {
   [ -z "$nightly" ] || export CLEAVE_NIGHTLY=1
   if [ -z "$sanitizers" ] || [ -n "$nightly" ]; then
     echo "cleave: building"
-    if [ -n "$long" ] || [ "${CLEAVE_OPTIMISE:-}" = 1 ] || is_optimised; then level=hot; fi
+    if [ -n "$slow$all$nightly" ] || [ "${CLEAVE_OPTIMISE:-}" = 1 ] || is_optimised; then level=hot; fi
     choose_compiler "$build"
     # This configures, and builds nothing yet.
     make_targets "$build" "$compiler -DCLEAVE_TESTS=ON -DCLEAVE_BENCHMARKS=OFF -DCLEAVE_OPTIMISE=$level" \

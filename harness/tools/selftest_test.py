@@ -28,6 +28,7 @@ jvm         Long.One Long.Two
 QUICK = ["Disk", "Long.Short", "Seeds", "etcd/1 # (2)"]
 SLOW = ["Long.Fixed", "Long.One", "Long.Two"]
 NIGHT = ["Later", "Long.Late"]
+CTEST = "$(ps -o ppid= -p $PPID)"
 TASKS = ["fuzzers", "packages", "sanitizers"]
 
 
@@ -62,7 +63,7 @@ class Selftest(unittest.TestCase):
 
     def stops_at(self, name, script=""):
         """That test kills ctest once. With -j1 the tests start in the order of their numbers."""
-        self.each_test_does(f'[ "$1" != {name} ] || ! mkdir stopped || kill $PPID\n{script}')
+        self.each_test_does(f'[ "$1" != {name} ] || ! mkdir stopped || kill {CTEST}\n{script}')
         shutil.rmtree(self.root / "stopped", ignore_errors=True)
         shutil.rmtree(self.root / "build/release/Testing", ignore_errors=True)
 
@@ -144,6 +145,14 @@ class Selftest(unittest.TestCase):
     def test_only_one_cluster_of_jvms_runs_at_a_time(self):
         self.each_test_does("mkdir jvm && sleep 1 && rmdir jvm")
         self.assertEqual(self.runs("-R", "One|Two"), SLOW[1:])
+
+    def test_each_test_has_its_own_session_and_ends_with_ctest(self):
+        self.each_test_does("ps -o sid= -p $$ >>sessions")
+        self.runs()
+        self.assertEqual(len({*(self.root / "sessions").read_text().split()}), len(QUICK))
+        self.each_test_does(f'flock busy sh -c "kill {CTEST}; sleep 999"')
+        self.runs("-R", "Disk", code=255)
+        subprocess.run(["flock", "-w", "100", self.root / "busy", "true"], check=True)
 
     def test_tests_that_wait_run_together_and_busy_ones_do_not(self):
         def times(cpu):

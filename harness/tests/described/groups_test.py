@@ -34,11 +34,6 @@ class Storms(GroupCase):
         said = self.cut_in_rounds(0, self.sharded("9001/9002/9003"), "--rounds", "3")
         self.assertIn("they served only some keys", said)
 
-    def test_a_replica_that_stops_in_one_group_is_found(self):
-        store = self.sharded(TWO_GROUPS, "stops", groups=PROBE)
-        said = self.cut_in_rounds(1, store, "--recovery-time", "6s")
-        self.assertRegex(said, r"n[45] and n6 were a connected majority of 1, and served only some")
-
     def test_a_group_behind_a_router_gets_its_rounds(self):
         store = self.sharded("9001,9002,9003", when={"topology=routed": {
             "ports": {"port": [9001, 9002, 9003, 9004]}, "roles": {"member": 3, "router": 1},
@@ -57,6 +52,13 @@ class Storms(GroupCase):
             {"at": 0.5, "f": "start-storm", "value": storm}, {"at": 14, "f": "stop-storm"}]})
         self.run_store(0, self.sharded("9001,9002,9003"), "--schedule", schedule, "--rate", "20",
                        "--time-limit", "15s", "--recovery-time", "5s", "--no-audit")
+
+
+class Hunts(GroupCase):
+    def test_a_replica_that_stops_in_one_group_is_found(self):
+        store = self.sharded(TWO_GROUPS, "stops", groups=PROBE)
+        said = self.cut_in_rounds(1, store, "--recovery-time", "6s")
+        self.assertRegex(said, r"n[45] and n6 were a connected majority of 1, and served only some")
 
 
 class Faults(GroupCase):

@@ -30,14 +30,17 @@ class HttpCase(Case):
         (self.folder / "shared.db").unlink(missing_ok=True)
         return {"name": "web", "nodes": 1, "ports": {"port": 7000}, "ready": "tcp://{ip}:{port}",
                 "start": [sys.executable, str(SERVER), "{ip}", "{dir}", *habits],
-                "shared_paths": ["."], "client": {"register": register()}, **fields}
+                "client": {"register": register()}, **fields}
+
+
+class Requests(HttpCase):
+    def store(self, *habits, **fields):
+        return super().store(*habits, shared_paths=["."], **fields)
 
     def written(self):
         with closing(sqlite3.connect(self.folder / "shared.db")) as database:
             return database.execute("select key, value from log").fetchall()
 
-
-class Requests(HttpCase):
     def test_a_rude_server_causes_no_false_alarm_and_sees_no_write_twice(self):
         client = {"set": {"add": put("/set"), "read": {"url": AT + "/set", "value": "$[*].v"}}}
         self.run_store(0, self.store("rude", client=client), "--workload", "set", "--ops", "600",

@@ -37,6 +37,9 @@ MISTAKES = {
 
 class OneMistake(ConnectedCase):
     def verdict(self, bug, text):
+        # The servers of the earlier runs would go on polling.
+        self.doCleanups()
+        self.setUp()
         data, lots = {}, random.Random(1)
 
         def node(number, request):

@@ -74,8 +74,10 @@ class Cassandra(Running):
         variables.update(os.environ, HOME=str(home))
         self.serve(19042, ["bash", folder / "start.sh", config, "0", "1", "127.0.0.1", "", "false"],
                    cwd=home, env=variables)
-        with Cluster(port=19042, protocol_version=4, monitor_reporting_enabled=False) as cluster:
+        with Cluster(port=19042, protocol_version=4, monitor_reporting_enabled=False,
+                     connect_timeout=120, control_connection_timeout=120) as cluster:
             session = cluster.connect()
+            session.default_timeout = 120
             session.execute("CREATE KEYSPACE cleave WITH replication = "
                             "{'class': 'SimpleStrategy', 'replication_factor': 1}", timeout=60)
             schema = [f"SELECT keyspace_name FROM system_schema.{one}"

@@ -63,6 +63,8 @@ class EachStrike(ForwardingCase):
                 self.assertGreater(self.evidence()[felt], 0)
                 self.assertTrue(self.evidence()["healed"])
 
+
+class Shrinks(ForwardingCase):
     def test_a_finding_shrinks_to_the_strike_that_it_needs(self):
         idle = [{"strike": "hold-all", "ms": 5}] * 4
         hold = {"strike": "hold-link", "message": 1, "ms": 600}

@@ -161,7 +161,7 @@ class Scripts(Watched):
 
     def test_a_script_stays_if_its_server_cannot_start_without_it(self):
         self.store("os.remove('link'); DATA = Path(sys.argv[2]); serve()")
-        self.write("node.sh", f"ln -s kv.py link; mkdir -p $1; exec {KV} 9001 $1")
+        self.write("node.sh", f"ln -s kv.py link; mkdir -p $1; exec /usr/bin/{KV} 9001 $1")
         file = self.init(0, "--ports", 9001, "--start", "sh node.sh {data}")
         self.assertEqual(file["start"], ["sh", "node.sh", "{data}"])
 

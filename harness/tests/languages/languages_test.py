@@ -18,6 +18,8 @@ from scripted_test import ROOT, main, needs_namespaces, run  # noqa: E402
 
 CLEAVE = Path(sys.argv.pop(1)).absolute()
 TESTDATA = Path(__file__).resolve().parent / "testdata"
+# Compiling Go's own library takes far longer than the tests, so the build keeps it.
+GO_CACHE = str(CLEAVE.with_name("go-cache"))
 MODULES = str(ROOT / "targets/clients")
 
 
@@ -150,7 +152,7 @@ class Compiled(Conformance):
     def build(cls, source):
         shutil.copy(source, f"mine/{cls.source}")
         environment = os.environ | {
-            "GOCACHE": os.path.abspath("go-cache"), "GOPROXY": "off", "GOFLAGS": "-buildvcs=false",
+            "GOCACHE": GO_CACHE, "GOPROXY": "off", "GOFLAGS": "-buildvcs=false",
             "CGO_ENABLED": "1", "CARGO_HOME": os.path.abspath("cargo-home"),
             "RUSTFLAGS": "-Dwarnings", "CARGO_PROFILE_DEV_DEBUG": "0"}
         require(run("sh", "-c", cls.script, cwd="mine", env=environment))
@@ -168,7 +170,8 @@ class Compiled(Conformance):
         file = store / "example-store.json"
         client = [*self.kept(store / "built"), "{ip}", "{port}"]
         file.write_text(json.dumps(json.loads(file.read_text()) | {"client": client}))
-        test = [CLEAVE, "test", file, "--json", "--rate", 100, "--concurrency", 6, "--nemesis"]
+        test = [CLEAVE, "test", file, "--json", "--rate", 100, "--concurrency", 6, "--seed", 1,
+                "--nemesis"]
         require(run(*test, "none", "--ops", 200, "--set", "quorum=2"))
         broken = require(run(*test, "partition", "--nemesis-interval", "2s", "--time-limit", "2m",
                              "--set", "quorum=1"), 1)
@@ -183,7 +186,7 @@ class Go(Compiled, unittest.TestCase):
     script = "go vet ./... && go build -o client ."
 
     def test_the_module_compiles_for_macos(self):
-        macos = {"GOOS": "darwin", "CGO_ENABLED": "0", "GOCACHE": os.path.abspath("macos-cache")}
+        macos = {"GOOS": "darwin", "CGO_ENABLED": "0", "GOCACHE": GO_CACHE}
         require(run("go", "build", f"{MODULES}/cleave_client.go", env=os.environ | macos))
 
 

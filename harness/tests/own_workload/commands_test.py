@@ -388,9 +388,14 @@ class Saboteur(Case):
                    "--recovery-time", "6s" if waits else "2m", cwd=folder)
         return done.returncode, done.stdout + done.stderr
 
+    def choose(self, whats):
+        """Each misbehaviour comes at each start, and on both choices of nodes."""
+        nodes = itertools.cycle(["all", "n2"])
+        return [(what, next(nodes), when) for what in whats for when in "123"]
+
     def test_no_misbehaviour_is_valid(self):
-        cases = [("nothing", "all", "1"), *itertools.product(
-            ["refuses", "hangs", "drops", "stops", "forgets"], ["all", "n2"], "123")]
+        cases = [("nothing", "all", "1"),
+                 *self.choose(["refuses", "hangs", "drops", "stops", "forgets"])]
         with ThreadPoolExecutor(4) as pool:
             for case, (code, said) in zip(cases, pool.map(self.verdict, cases), strict=True):
                 what, _, when = case
@@ -399,6 +404,11 @@ class Saboteur(Case):
                             else 2 if what in ("refuses", "hangs") else 1)
                 with self.subTest(case):
                     self.assertEqual(code, expected, said)
+
+
+class SaboteurAll(Saboteur):
+    def choose(self, whats):
+        return itertools.product(whats, ["all", "n2"], "123")
 
 
 if __name__ == "__main__":

@@ -37,7 +37,7 @@ class Timeline(unittest.TestCase):
         if not shutil.which("chromium"):
             self.skipTest("Chromium is not installed (apt-get install chromium)")
         done = run(CLEAVE, "test", target, "--nemesis", "none", "--time-limit", "4s",
-                   "--store", target)
+                   "--rate", 300, "--seed", 1, "--store", target)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         folder = Path(target, "latest").resolve()
         events = [json.loads(line) for line in (folder / "history.jsonl").read_text().splitlines()]

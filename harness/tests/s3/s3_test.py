@@ -44,7 +44,7 @@ class Case(unittest.TestCase):
         return {name: row["state"] for name, row in self.rows.items() if row["state"] != "kept"}
 
 
-class Table(Case):
+class Races(Case):
     def test_a_bucket_that_throttles_keeps_its_promises_and_is_left_as_it_was(self):
         # Few writes are uploads, and many of those are throttled, so a race takes a long run.
         long = [*RACING[:3], 1200, *RACING[4:]]
@@ -55,16 +55,18 @@ class Table(Case):
         foreseen = re.search(r"about ([\d,]+) requests in all", self.said)[1]
         self.assertLessEqual(self.bucket.requests, int(foreseen.replace(",", "")))
 
-    def test_a_condition_without_a_race_is_not_kept(self):
-        self.assertEqual(self.table(2, words=ALONE), dict.fromkeys(NAMES[2:], "not tried"))
-        self.assertIn("decided no race", self.rows["if-match"]["evidence"])
-
     def test_the_table_says_why_it_has_not_tried_uploads_in_parts(self):
         for switches, words, why in [(["denies-abort"], [], "because the store answered .*403"),
                                      ([], ["--set", "upload=put"], "see --set upload=multipart")]:
             self.assertEqual(self.table(0, *switches, words=[*RACING, *words]),
                              {"durability": "not tried"})
             self.assertRegex(self.rows["if-match"]["evidence"], f"parts were not tried.*{why}")
+
+
+class Table(Case):
+    def test_a_condition_without_a_race_is_not_kept(self):
+        self.assertEqual(self.table(2, words=ALONE), dict.fromkeys(NAMES[2:], "not tried"))
+        self.assertIn("decided no race", self.rows["if-match"]["evidence"])
 
     def test_each_output_has_the_table(self):
         self.assertEqual(self.table(1, "ignores-if-none-match", "no-if-match"), {

@@ -136,27 +136,32 @@ TEST_P(ShippedEndToEnd, IsInstalledAndValid) {
   // On a busy machine, the library's known races can break a cluster without any fault.
   const std::string nodes = target == "hashicorp-raft" ? " --nodes 1" : "";
   // On a busy machine, many clients of Cassandra contend until each cas times out.
-  const std::string clients = target == "cassandra" ? " --concurrency 3" : "";
-  const ProgramResult result =
-      RunShell(kProgram + (" test " + GetParam()) + nodes + clients +
-               " --nemesis none --ops 200 --op-timeout 20s --store " + runs.path().string());
+  const std::string clients = target == "cassandra" ? " --concurrency 3" : " --concurrency 5";
+  const ProgramResult result = RunShell(
+      kProgram + (" test " + GetParam()) + nodes + clients +
+      " --nemesis none --ops 200 --op-timeout 20s --seed 1 --store " + runs.path().string());
   // The output quotes only one node, which may be waiting for another.
   const std::string logs = "tail -n 30 " + runs.path().string() + "/latest/nodes/*/*.log";
   EXPECT_EQ(result.exit_code, 0) << result.output << RunShell(logs).output;
 }
 
 std::vector<std::string> ShippedStores() {
-  std::vector<std::string> tests = {"nats --workload set", "nats --workload queue",
-                                    "mongodb --workload append", "mongodb --workload set",
-                                    "mongodb --topology sharded --workload append"};
+  // With two operations for each key, many a key of NATS is read and never written.
+  std::vector<std::string> tests = {
+      "nats --workload set", "nats --workload queue", "nats --workload register --ops-per-key 2",
+      "mongodb --workload set", "mongodb --topology sharded --workload append"};
   for (const TargetInfo& target : Targets()) {
     if (target.make && target.steps.empty() && !target.connect.only) tests.push_back(target.name);
   }
+  std::erase(tests, "kafka");  // described/kafka_test.py starts it.
   // Its registers diverge without any fault.
   std::ranges::replace(tests, std::string("openldap"), std::string("openldap --workload set"));
   // These releases ignore some conditions of S3, which their promise leaves out.
   for (const std::string store : {"minio", "garage"})
     std::ranges::replace(tests, store, store + " --workload register");
+  // Five nodes of these keep two cores busy for half a minute before they serve.
+  for (const std::string store : {"rabbitmq", "pg-auto-failover"})
+    std::ranges::replace(tests, store, store + " --nodes 3");
   return tests;
 }
 
@@ -164,8 +169,6 @@ std::string NameOfShipped(const testing::TestParamInfo<std::string>& test) {
   return std::regex_replace(test.param, std::regex("[ -]+"), "_");
 }
 
-INSTANTIATE_TEST_SUITE_P(One, ShippedEndToEnd, testing::Values("nats --workload log"),
-                         NameOfShipped);
 INSTANTIATE_TEST_SUITE_P(Every, ShippedEndToEnd, testing::ValuesIn(ShippedStores()), NameOfShipped);
 
 class ShippedMigrationEndToEnd : public testing::TestWithParam<std::string> {};
@@ -192,19 +195,6 @@ std::vector<std::string> ShippedMigrations() {
 
 INSTANTIATE_TEST_SUITE_P(Every, ShippedMigrationEndToEnd, testing::ValuesIn(ShippedMigrations()),
                          NameOfShipped);
-
-TEST(FetchedStoresEndToEnd, NatsReadsAKeyThatIsAbsent) {
-  if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
-  const auto installed = RunCleave("install nats");
-  if (installed.exit_code != 0) GTEST_SKIP() << installed.output;
-  const TemporaryDirectory runs;
-  // With so few operations, many a key is read and never written.
-  const ProgramResult result = RunCleave(
-      "test nats --workload register --nemesis none --ops 60 --concurrency 3 --ops-per-key 2 "
-      "--op-timeout 20s --seed 1 --store " +
-      runs.path().string());
-  EXPECT_EQ(result.exit_code, 0) << result.output;
-}
 
 // Faults bring these states about only rarely, so a patch of the driver does it here.
 TEST(FetchedStoresEndToEnd, AreNotBlamedForLateDeliveriesOrABrokenPool) {
@@ -234,7 +224,7 @@ pymongo.collection.Collection.update_one = update_unless_first_pool
       cp -r $T . && $C install $S &&
       cat patch $T/client.py >$S/client.py &&
       $C test $S/$S.json --workload $W --nemesis none --ops 200 --concurrency 3 \
-        --op-timeout 20s && grep -qE '"ok".*(append|drain)' store/latest/history.jsonl)");
+        --nodes 3 --op-timeout 20s && grep -qE '"ok".*(append|drain)' store/latest/history.jsonl)");
     EXPECT_EQ(result.exit_code, 0) << variables << "\n" << result.output;
   }
 }

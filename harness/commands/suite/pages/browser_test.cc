@@ -108,7 +108,7 @@ class NightBrowser : public testing::Test {
     // As on a phone, the bars for scrolling take no room.
     const std::string command =
         "cd '" + directory.path().string() +
-        "' && timeout -k 5 200 chromium --headless --no-sandbox --disable-gpu --no-proxy-server"
+        "' && timeout -k 5 600 chromium --headless --no-sandbox --disable-gpu --no-proxy-server"
         " --host-resolver-rules='MAP * ~NOTFOUND' --disable-background-networking --hide-scrollbars"
         " --disable-component-update --disable-sync --no-first-run"
         " --user-data-dir=profile --dump-dom \"file://$PWD/frames.html\" >seen 2>/dev/null";
