@@ -3,6 +3,7 @@
 #include "nemesis/sequences/work_book.h"
 
 #include <ranges>
+#include <utility>
 
 #include "harness/base/json_at.h"
 #include "harness/history/faults/requested_fault.h"
@@ -62,7 +63,10 @@ void WorkBook::TakeWrite(const Event& event) {
   if (event.type == EventType::kInvoke) {
     if (!servers_.contains(event.node) || IsRead(event.f, event.value)) return;
     open_writes_[event.process] = {event.node, event.time};
-    ++servers_.at(event.node).open;
+    Server& server = servers_.at(event.node);
+    ++server.open;
+    if (std::exchange(server.called, event.time) <= calm_since_ && server.owes)
+      last_progress_ = event.time;
     return;
   }
   const auto write = open_writes_.extract(event.process);
@@ -222,6 +226,11 @@ std::vector<WorkBook::Holder> WorkBook::Leaders() const {
     if (!lock.changes_hands) leaders.append_range(lock.holders | std::views::values);
   }
   return leaders;
+}
+
+bool WorkBook::HasWritesAndJobs(const std::string& node) const {
+  return servers_.contains(node) && servers_.at(node).serves && IsWorker(node) &&
+         workers_.at(node).runs_jobs;
 }
 
 bool WorkBook::IsAmidWrite(const std::string& node, double share, int64_t now) const {

@@ -58,6 +58,7 @@ class WorkBook {
   /// Those who keep their lock for as long as nothing fails.
   std::vector<Holder> Leaders() const;
 
+  bool HasWritesAndJobs(const std::string& node) const;
   /// Whether a write on the node has been open for this share of the time that its last one took.
   /// True if the node has no writes.
   bool IsAmidWrite(const std::string& node, double share, int64_t now) const;
@@ -89,13 +90,14 @@ class WorkBook {
   int64_t last_fault() const { return last_fault_; }      // that was no probe; -1: none yet
   int64_t calm_since() const { return calm_since_; }
   /// When an older job has last run, because the fresh ones may be waiting behind those. Or when
-  /// the first fresh one came, because the workers had nothing to do until then.
+  /// the first fresh job or a server's first write came, because nothing was due until then.
   int64_t last_progress() const { return std::max(calm_since_, last_progress_); }
 
  private:
   struct Server {
     bool serves = false, owes = false;
-    int64_t asked = -1;   // when a write of its clients last began or ended
+    int64_t called = -1;  // when a write of its clients last began
+    int64_t asked = -1;   // when one last ended
     int64_t latency = 0;  // of its last write that succeeded
     int open = 0;
   };

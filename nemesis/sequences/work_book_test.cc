@@ -7,6 +7,7 @@
 
 #include "harness/base/random.h"
 #include "harness/run/generator.h"
+#include "nemesis/sequences/work_steps.h"
 
 namespace cleave {
 namespace {
@@ -55,6 +56,25 @@ TEST(WorkBook, EachWorkerIsAmidAJobBehindAFullQueue) {
   RecordJob(&book, "dequeue", "n2", 1, kSecond);
   EXPECT_TRUE(book.IsAmidJob("n1", 0.5, kSecond));
   EXPECT_TRUE(book.IsAmidJob("n2", 0.5, kSecond));
+}
+
+TEST(WorkSteps, StrikesAtANodeWithJobsAndWritesWaitForOnlyOneOfThemInTurn) {
+  const auto book = std::make_shared<WorkBook>(20 * kSecond, std::vector<std::string>{"n1"}, true);
+  RecordJob(book.get(), "enqueue", "n1", 0, 0);
+  RecordJob(book.get(), "dequeue", "n1", 0, kSecond);
+  WorkSteps work({.book = book}, true);
+  const StackRole role = {.name = "app"};
+  std::vector<bool> waits;  // for a job, and then for a write; the node is idle
+  for (int strike = 0; strike < 2; ++strike) {
+    FaultSteps steps = {StartStep("kill")};
+    steps[0].names = "old";
+    work.AddWaits({.role = &role}, &steps);
+    for (; steps.front().after; steps.erase(steps.begin())) {
+      waits.push_back(!work.Happened(Cue::kMoment, "n1", 2 * kSecond));
+      work.Waited(*steps.front().after, true, &steps);
+    }
+  }
+  EXPECT_EQ(waits, (std::vector{true, false, false, true}));
 }
 
 }  // namespace

@@ -55,6 +55,9 @@ bool WorkSteps::HasCome(Moment moment, const std::string& old, int64_t now) {
   constexpr int64_t kToFallAsleep = kSecond / 2;
   WorkBook& book = *rules_.book;
   const double share = kSharesOfWork[strikes_ % std::size(kSharesOfWork)];
+  // A write and a job seldom come at once, so the strikes at a node with both aim at them in turn.
+  if (moment == (strikes_ % 2 == 0 ? kAmidWrite : kAmidJob) && book.HasWritesAndJobs(old))
+    return true;
   if (moment == kAmidWrite) return book.IsAmidWrite(old, share, now);
   if (moment == kAmidJob) return book.IsAmidJob(old, share, now);
   if (book.next_job() == 0) return true;

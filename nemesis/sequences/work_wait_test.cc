@@ -23,8 +23,8 @@ class SimulatedApplication {
                                        !serves);
   }
 
-  /// Each node works once, and then a fault stops these for good. The first job after it comes only
-  /// after the silence.
+  /// Each node works once, and then a fault stops these for good. The first request after it comes
+  /// only after the silence. Locks need no request.
   void Strike(const std::set<std::string>& stopped, int64_t restart_time, int64_t silence) {
     for (const std::string& node : names_) {
       for (int i = 0; i < 5; ++i) Tick(node);
@@ -32,7 +32,7 @@ class SimulatedApplication {
     Fault("start-pause", {});
     Fault("stop-pause", {});
     stopped_ = stopped;
-    if (work_ == WorkBook::kJobs) now_ += silence;
+    if (work_ != WorkBook::kLocks) now_ += silence;
     ready_at_ = now_ + restart_time;
   }
 
