@@ -10,7 +10,7 @@ import unittest
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "tests"))
-from scripted_test import main, needs_namespaces, run  # noqa: E402
+from scripted_test import go_cache, main, needs_namespaces, run  # noqa: E402
 
 BUILD = Path(sys.argv.pop(1)).absolute()
 HISTORY = "op,start,end,value\nwrite,10,20,1\nwrite,30,40,2\nread,50,60,%d\n"
@@ -24,7 +24,7 @@ def setUpModule():
     assert installed.returncode == 0, installed.stderr
     shutil.copytree(prefix / "share/cleave/runners", "examples")
     os.environ.update(PATH=f"{prefix}/bin:{os.environ['PATH']}", GOPROXY="off",
-                      GOFLAGS="-buildvcs=false", GOCACHE=os.path.abspath("go-cache"), CI="false",
+                      GOFLAGS="-buildvcs=false", GOCACHE=go_cache(BUILD / "cleave"), CI="false",
                       BUILD_NUMBER="", TF_BUILD="")
 
 

@@ -1,6 +1,7 @@
 """What the tests in Python share. They find this file through their parent folder."""
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -32,9 +33,20 @@ def needs_compose(cleave: str) -> None:
     os.environ["PATH"] += f":{cache}/cleave/programs/compose/bin"
 
 
+def go_cache(cleave):
+    """Compiling Go's own library takes far longer than the tests, so the build keeps it."""
+    return str(Path(cleave).absolute().with_name("go-cache"))
+
+
 def run(*words, **options):
     return subprocess.run([str(word) for word in words], capture_output=True, text=True,
                           stdin=subprocess.DEVNULL, timeout=500, **options)
+
+
+def as_one_file(program):
+    """Puts the module toy_http in the place of its import, so that the program runs anywhere."""
+    module = (ROOT / "harness/tests/described/testdata/toy_http.py").read_text()
+    return re.sub(r"from (testdata\.)?toy_http import .*", lambda _: module, program)
 
 
 def data_of(run):

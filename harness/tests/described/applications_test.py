@@ -1,10 +1,9 @@
 """applications_test.py CLEAVE [CLASS]: stacks, the effects of their workers, and their `init`."""
 import json
 import re
-import shutil
 from pathlib import Path
 
-from described_test import CLEAVE, HERE, Case
+from described_test import CLEAVE, HERE, Case, toy
 
 from scripted_test import needs_compose, needs_namespaces, run_and_report
 
@@ -80,7 +79,7 @@ class Jobs(Stack):
         self.assertNotIn([["n4"], ["n1"]], cuts)
 
     def test_a_job_that_never_ran_is_named_after_the_wait(self):
-        put = ["python3", "-S", "-c", f"import urllib.request as r; r.urlopen('{AT}put/{{value}}')"]
+        put = ["curl", "-sf", AT + "put/{value}"]
         stack = workers("skips", client={"queue": {"enqueue": put}})
         said = self.says(1, stack, *CALM, "--ops", 8, "--recovery-time", "2s")
         self.assertNotIn("retries by itself", self.stored("results.json"))  # That loses no job.
@@ -261,7 +260,7 @@ class Init(Stack):
         self.assertFalse((self.folder / "app/written.txt").exists())
 
     def test_each_line_of_a_procfile_becomes_a_role(self):
-        shutil.copy(HERE / "testdata/jobs.py", self.folder)
+        self.write("jobs.py", toy("jobs.py"))
         self.write(".env", "BROKER=http://localhost:8000\n")
         self.write("Procfile", "broker: python3 jobs.py broker 127.0.0.1\n"
                                "mailer: sleep 1; while :; do python3 jobs.py worker x; done\n")

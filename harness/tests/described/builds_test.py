@@ -289,7 +289,10 @@ class Fixes(BuildCase):
                          r"(?s)alone did not confirm.*new build: failed 0 of 1; 1 undecided\n")
 
     def once(self, kind):
-        """Builds a fixed server, of which only the first start is of this kind. Share .large."""
+        """Builds a fixed server, of which only the first start is of this kind.
+
+        Its target file must have .large in "shared_paths".
+        """
         self.build(".", f'$(mkdir "{self.folder}/.large/once" && echo {kind} || echo fixed)')
 
     def test_an_undecided_run_is_repeated(self):

@@ -9,7 +9,7 @@ import textwrap
 import unittest
 from pathlib import Path
 
-from scripted_test import data_of, run_and_report
+from scripted_test import as_one_file, data_of, run_and_report
 
 CLEAVE = str(Path(sys.argv.pop(1)).resolve())
 HERE = Path(__file__).resolve().parent
@@ -28,6 +28,10 @@ TIDB = {"ISOLATION LEVEL (SERIALIZABLE|READ UNCOMMITTED)": 8048,
 
 def example(name):
     return json.loads(re.sub(r"(?m)^//.*", "", (EXAMPLES / name).read_text()))
+
+
+def toy(name):
+    return as_one_file((HERE / "testdata" / name).read_text())
 
 
 class Case(unittest.TestCase):

@@ -8,9 +8,9 @@ import os
 import sys
 import threading
 import zlib
-from http.client import HTTPConnection, HTTPException
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
+
+from testdata.toy_http import listen, request
 
 PORTS = (9001, 9002, 9003)
 PORT, HASTY = int(sys.argv[1]), "hasty" in sys.argv
@@ -70,33 +70,11 @@ def answer(method: str, path: str, body: str) -> tuple[int, str]:
     if home == PORT:
         with LOCK:
             return apply(method, path, body)
-    peer = HTTPConnection("localhost", home, timeout=0.3)
     try:
-        peer.request(method, path, body)
-        response = peer.getresponse()
-        return response.status, response.read().decode()
-    except (OSError, HTTPException):
+        return request(("localhost", home), method, path, body, timeout=0.3)
+    except OSError:
         return (409, "refused") if HASTY else (504, "unknown")
-    finally:
-        peer.close()
-
-
-class Handler(BaseHTTPRequestHandler):
-    protocol_version = "HTTP/1.1"
-    wbufsize = -1
-
-    def serve(self) -> None:
-        length = int(self.headers.get("content-length", 0))
-        body = self.rfile.read(length).decode()
-        status, text = answer(self.command, self.path, body) if len(body) == length else (500, "")
-        self.send_response_only(status)
-        self.send_header("content-length", str(len(text)))
-        self.end_headers()
-        self.wfile.write(text.encode())
-
-    do_GET = do_PUT = do_POST = serve
 
 
 recover()
-ThreadingHTTPServer.request_queue_size = 64
-ThreadingHTTPServer(("localhost", PORT), Handler).serve_forever()
+listen(("localhost", PORT), answer, "GET PUT POST", stays=True).serve_forever()

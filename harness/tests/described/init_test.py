@@ -1,8 +1,7 @@
 """init_test.py CLEAVE: from the commands of a README to a verdict."""
-import shutil
 import sys
 
-from described_test import CALM, HERE, Case
+from described_test import CALM, Case, toy
 
 from scripted_test import run_and_report
 
@@ -18,7 +17,7 @@ http.server.ThreadingHTTPServer(("127.0.0.1", int(sys.argv[1])), Locked).serve_f
 
 class Init(Case):
     def init(self, code, variables, *client):
-        shutil.copy(HERE / "testdata/readme_store.py", self.folder)
+        self.write("readme_store.py", toy("readme_store.py"))
         (self.folder / "data").mkdir(exist_ok=True)
         self.write("data/k0", "the user's")
         self.write("Procfile", "".join(

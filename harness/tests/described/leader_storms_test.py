@@ -52,15 +52,19 @@ class StormCase(BareCase):
         return self.run_store(code, store, "--nemesis", f"storm:{shape}", "--time-limit", "4m",
                               "--nemesis-interval", "500ms", "--rate", "100", *arguments)
 
-    def play(self, code, store, rounds, *arguments, then=()):
-        """Repeats these recorded rounds after the plain ones."""
-        drawn = [{"round": number, "members": 3, "seed": number, **one}
-                 for number, one in enumerate(rounds, 4)]
-        storm = {"shape": "leaders", "rounds": [one["round"] for one in drawn], "drawn": drawn}
+    def repeat(self, code, store, rounds, *arguments, then=(), **changes):
+        storm = {"shape": "leaders", "seed": 1, "rounds": rounds} | changes
         schedule = self.write("storm.json", {"faults": [
             {"at": 0.5, "f": "start-storm", "value": storm}, *then]})
         return self.run_store(code, store, "--schedule", schedule, "--time-limit", "3m",
                               "--rate", "100", "--no-audit", *arguments)
+
+    def play(self, code, store, rounds, *arguments, then=()):
+        """Repeats these recorded rounds after the plain ones."""
+        drawn = [{"round": number, "members": 3, "seed": number, **one}
+                 for number, one in enumerate(rounds, 4)]
+        return self.repeat(code, store, [one["round"] for one in drawn], *arguments, then=then,
+                           drawn=drawn)
 
     def evidence(self):
         return self.values("stop-storm")[0]["evidence"]
@@ -133,13 +137,6 @@ class Leader(StormCase):
 class Reordered(StormCase):
     """With the seed 1, round 7 gives the old leader back to a follower. Round 8 restarts a voter
     after its vote, and round 9 pauses the leader before the cut."""
-
-    def repeat(self, code, store, rounds, *arguments, **changes):
-        storm = {"shape": "leaders", "seed": 1, "rounds": rounds} | changes
-        schedule = self.write("storm.json", {"faults": [
-            {"at": 0.5, "f": "start-storm", "value": storm}]})
-        return self.run_store(code, store, "--schedule", schedule, "--time-limit", "3m",
-                              "--rate", "100", "--no-audit", *arguments)
 
     def test_a_leader_is_paused_before_the_cut_and_wakes_up_with_a_read_waiting(self):
         self.storm(0, self.raft(QUICK), "leaders", "--rounds", "30", "--no-audit",

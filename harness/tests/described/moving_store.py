@@ -6,8 +6,6 @@ repeated request by its id. With `leaves-ids`, those ids do not move with the sh
 
 It never syncs, and handles no failed write, so its target file must avoid the faults of disks.
 """
-import http.client
-import http.server
 import itertools
 import json
 import os
@@ -16,6 +14,8 @@ import threading
 import time
 import uuid
 from typing import Any
+
+from testdata.toy_http import listen, request
 
 GROUPS = (9001, 9002)
 # A move and an answer take so long that each early strike meets both.
@@ -40,11 +40,8 @@ def save() -> None:
 
 def call(peer: int, path: str, body: dict[str, Any]) -> tuple[int, str]:
     try:
-        connection = http.client.HTTPConnection("127.0.0.1", peer, timeout=2 * ANSWER_SECONDS)
-        connection.request("POST", path, json.dumps(body))
-        response = connection.getresponse()
-        return response.status, response.read().decode()
-    except (OSError, http.client.HTTPException):
+        return request(("127.0.0.1", peer), "POST", path, json.dumps(body), 2 * ANSWER_SECONDS)
+    except OSError:
         return 504, "no answer"
 
 
@@ -60,11 +57,11 @@ def hand_over() -> None:
 
 
 def route(path: str, body: dict[str, Any]) -> tuple[int, str]:
-    request = {**body, "id": uuid.uuid4().hex}
+    marked = {**body, "id": uuid.uuid4().hex}
     peers = itertools.cycle(GROUPS)
-    while (answer := call(next(peers), path, request))[0] != 200:
+    while (reply := call(next(peers), path, marked))[0] != 200:
         time.sleep(0.02)
-    return answer
+    return reply
 
 
 def serve(path: str, body: dict[str, Any]) -> tuple[int, str]:
@@ -93,26 +90,10 @@ def serve(path: str, body: dict[str, Any]) -> tuple[int, str]:
     return 200, "OK"
 
 
-class Handler(http.server.BaseHTTPRequestHandler):
-    def do_POST(self) -> None:
-        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        status, text = serve(self.path.split("?")[0], json.loads(body or "{}"))
-        self.send_response(status)
-        self.send_header("Content-Length", str(len(text)))
-        self.end_headers()
-        self.wfile.write(text.encode())
-
-    def log_message(self, *_: object) -> None:
-        pass
-
-
-class Server(http.server.ThreadingHTTPServer):
-    request_queue_size = 256
-
-    def handle_error(self, *_: object) -> None:
-        pass
+def answer(_method: str, path: str, body: str) -> tuple[int, str]:
+    return serve(path.split("?")[0], json.loads(body or "{}"))
 
 
 if state["role"] == "frozen":
     threading.Thread(target=hand_over, daemon=True).start()
-Server(("127.0.0.1", port), Handler).serve_forever()
+listen(("127.0.0.1", port), answer, "POST").serve_forever()

@@ -12,7 +12,7 @@ import time
 import textwrap
 import unittest
 
-from described_test import CALM, CLEAVE, HERE, Case, example
+from described_test import CALM, CLEAVE, HERE, Case, example, toy
 
 from scripted_test import data_of, run_and_report
 
@@ -40,7 +40,7 @@ class Project(Case):
         for name in "home/kv/data/journal", "home/kv/old/file", "home/.kv/file", "tmp/file":
             (self.top / name).parent.mkdir(parents=True, exist_ok=True)
             (self.top / name).write_text("".join(f"k{n} 987654 .\n" for n in range(50)))
-        shutil.copy(HERE / "testdata/journal_store.py", self.folder)
+        self.write("journal_store.py", toy("journal_store.py"))
         self.variables = os.environ | {"HOME": f"{self.top}/home", "TMPDIR": f"{self.top}/tmp"}
         self.variables.pop("XDG_STATE_HOME", None)
 
@@ -128,7 +128,8 @@ class Views(Project):
         other = "/tmp" if self.top.is_relative_to("/var/tmp") else "/var/tmp"
         for source, code in ("old/made", 1), (f"{other}/made", 2):
             rename = f"{sys.executable} -c 'import os; os.rename(\"{source}\", \"new\")' || true"
-            said = self.run_store(code, store(f"touch {source}; {rename}", nodes=2), *CALM)
+            said = self.run_store(code, store(f"touch {source}; {rename}", nodes=2), *CALM,
+                                  "--ops", 300)
             self.assertEqual("separate mounts" in said, code == 2, said)
 
     def test_a_client_sees_the_files_of_its_node_only_on_request(self):

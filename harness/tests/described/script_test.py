@@ -6,11 +6,11 @@ import subprocess
 import textwrap
 from pathlib import Path
 
-from described_test import CLEAVE, HERE
+from described_test import CLEAVE, toy
 from private_files_test import CALM, FEW, HAS_FUSE, LOSS, Project, store
 from watching_test import CURL, KV
 
-from scripted_test import run_and_report
+from scripted_test import go_cache, run_and_report
 
 GO_STORE = """
     package main
@@ -61,7 +61,7 @@ class Scripted(Project):
             self.variables["PATH"] = "/usr/bin:/bin"
 
     def init(self, script, lines="serve()", client=CURL):
-        base = (HERE / "testdata/joining_store.py").read_text() + "import os\n"
+        base = toy("joining_store.py") + "import os\n"
         self.write("kv.py", base + textwrap.dedent(lines))
         self.write("cluster.sh", script)
         self.said = self.cleave(0, "init", "kv", "--start", "bash cluster.sh", *client)
@@ -76,7 +76,7 @@ class Files(Scripted):
     def setUp(self):
         super().setUp()
         self.write("cluster.sh", BUILD)
-        self.server = (HERE / "testdata/journal_store.py").read_text()
+        self.server = toy("journal_store.py")
         self.write("kv.py", textwrap.dedent(NEEDS_FORMAT) + self.server)
 
     def test_a_run_has_the_files_as_the_server_found_them_and_keeps_no_program(self):
@@ -162,7 +162,7 @@ class Files(Scripted):
             254, scripted(), "--nemesis", "upgrade", "--upgrade", "--bin /usr/bin"))
 
     def test_a_fix_in_the_script_is_compared_with_the_old_script(self):
-        self.write("kv.py", (HERE / "testdata/joining_store.py").read_text() + textwrap.dedent("""
+        self.write("kv.py", toy("joining_store.py") + textwrap.dedent("""
             forgets = lambda method, *_: (404, "") if method == "GET" else (200, "")
             serve(forgets if "--forget" in sys.argv else usual)"""))
         self.write("cluster.sh", f"{KV} 9001 --forget")
@@ -213,7 +213,7 @@ class Whole(Scripted):
     def test_a_file_that_did_not_fit_is_named_and_excuses_the_store(self):
         self.write("kv.py", "import os\n"
                    "if os.path.exists('data/a'): assert open('recovery').read(1)\n"
-                   + (HERE / "testdata/journal_store.py").read_text())
+                   + toy("journal_store.py"))
         file = scripted("truncate -s 200M recovery; python3 -S kv.py 9001 data/a")
         self.assertIn("recovery, which was empty", self.strike(2, file, ("kill", {})))
 
@@ -237,7 +237,7 @@ class Whole(Scripted):
                  f"/sbin/sysctl -w vm.swappiness={before + 1} && grep {before + 1} {setting}")
         for checks, keys in (tunes, {}), (f"{real} && [ -w {setting} ]", {"tunes_kernel": True}):
             self.write("kv.py", f"import os\nassert os.system({checks!r}) == 0\n"
-                       + (HERE / "testdata/journal_store.py").read_text())
+                       + toy("journal_store.py"))
             undo = "" if keys else f"echo {before} >{setting} && "
             script = f"{checks} && {undo}python3 -S kv.py 9001 data/a"
             self.run_store(0, scripted(script) | keys, *FEW)
@@ -345,7 +345,8 @@ class Stores(Scripted):
         self.variables["CGO_ENABLED"] = "0"
         self.write("main.go", GO_STORE.replace("KEEPS", "false"))
         subprocess.run(["go", "build", "-o", os.devnull, "main.go"], cwd=self.folder,
-                       env=self.variables, check=True)
+                       env=self.variables | {"GOCACHE": go_cache(CLEAVE)}, check=True)
+        shutil.copytree(go_cache(CLEAVE), self.top / "home/.cache/go-build")
         self.run_store(1, scripted("go run main.go localhost:9001"), *FEW)
         self.assertIn("nothing has changed that a server of the run ran",
                       self.cleave(254, "replay", "store/latest", "--compare"))

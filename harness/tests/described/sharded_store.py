@@ -4,8 +4,6 @@ GROUPS lists the ports of each group, as in 9001,9002,9003/9004,9005,9006. Any n
 of the key's group for the newest version, and then stores a version on a majority. With `stops`,
 the last node ignores its peers once it has 170 keys. A node outside the groups is a router.
 """
-import http.client
-import http.server
 import itertools
 import json
 import os
@@ -15,6 +13,8 @@ import threading
 import uuid
 import zlib
 from typing import Any
+
+from testdata.toy_http import listen, request
 
 DEADLINE = 0.6
 EMPTY = (0, "", "")  # counter, writer, value
@@ -48,10 +48,9 @@ def merge_on_majority(key: str, version: Version) -> Version:
 
     def ask(peer: int) -> None:
         try:
-            call = http.client.HTTPConnection("127.0.0.1", peer, timeout=DEADLINE)
-            call.request("POST", key, json.dumps(version))
-            replies.put(tuple(json.load(call.getresponse())))
-        except (OSError, ValueError, http.client.HTTPException):
+            _, text = request(("127.0.0.1", peer), "POST", key, json.dumps(version), DEADLINE)
+            replies.put(tuple(json.loads(text)))
+        except (OSError, ValueError):
             pass
 
     for peer in group:
@@ -62,11 +61,8 @@ def merge_on_majority(key: str, version: Version) -> Version:
 def route(method: str, key: str, body: str) -> tuple[int, str]:
     """A member coordinates, or the members would send each other nothing that a storm can hold."""
     try:
-        call = http.client.HTTPConnection("127.0.0.1", next(coordinators), timeout=3 * DEADLINE)
-        call.request(method, key, body)
-        response = call.getresponse()
-        return response.status, response.read().decode()
-    except (OSError, http.client.HTTPException):
+        return request(("127.0.0.1", next(coordinators)), method, key, body, 3 * DEADLINE)
+    except OSError:
         return 504, "no answer"
 
 
@@ -92,26 +88,4 @@ def serve(method: str, key: str, body: str) -> tuple[int, str]:
     return (404, "") if version == EMPTY else (200, version[2])
 
 
-class Handler(http.server.BaseHTTPRequestHandler):
-    def do_GET(self) -> None:
-        body = self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
-        status, text = serve(self.command, self.path, body)
-        self.send_response(status)
-        self.send_header("Content-Length", str(len(text)))
-        self.end_headers()
-        self.wfile.write(text.encode())
-
-    do_PUT = do_POST = do_GET
-
-    def log_message(self, *_: object) -> None:
-        pass
-
-
-class Server(http.server.ThreadingHTTPServer):
-    request_queue_size = 256
-
-    def handle_error(self, *_: object) -> None:
-        pass
-
-
-Server(("127.0.0.1", port), Handler).serve_forever()
+listen(("127.0.0.1", port), serve, "GET PUT POST").serve_forever()

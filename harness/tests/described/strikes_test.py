@@ -1,11 +1,10 @@
 """strikes_test.py CLEAVE CLASS: faults inside requests, and stores without a leader or a client."""
 import json
-import shutil
 import sys
 
 from bare_test import HTTP, BareCase
 
-from described_test import HERE
+from described_test import HERE, toy
 
 from scripted_test import run_and_report
 
@@ -75,7 +74,7 @@ class Shrinks(ForwardingCase):
 
 class Init(ForwardingCase):
     def init(self, code, *options):
-        shutil.copy(STORE, self.folder / "store.py")
+        self.write("store.py", toy("../forwarding_store.py"))
         return " ".join(self.cleave(code, "init", "kv", "--ports", "9001,9002,9003", "--start",
                                     "python3 -S store.py {port}", *options).split())
 

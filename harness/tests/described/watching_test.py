@@ -6,7 +6,7 @@ import shutil
 import textwrap
 from unittest import mock
 
-from described_test import CALM, HERE, Case
+from described_test import CALM, HERE, Case, toy
 
 from scripted_test import run_and_report
 
@@ -17,7 +17,7 @@ KV = "python3 -S kv.py"
 
 class Watched(Case):
     def store(self, lines="serve()"):
-        base = (HERE / "testdata/joining_store.py").read_text()
+        base = toy("joining_store.py")
         self.write("kv.py", base + "import os, socket, time\n" + textwrap.dedent(lines))
 
     def init(self, code, *options, client=CURL):
@@ -102,9 +102,7 @@ class Scripts(Watched):
             born = int(Path("/proc/self/stat").read_text().split()[21])
             while PORT == 9002 and not Path("met").exists():
                 try:
-                    first = http.client.HTTPConnection("127.0.0.1:9001")
-                    first.request("GET", "/born")
-                    assert born - int(first.getresponse().read()) < 300
+                    assert born - int(request(("127.0.0.1", 9001), "GET", "/born", "", 60)[1]) < 300
                     Path("met").touch()
                 except OSError: time.sleep(0.1)
             serve(lambda *asked: (200, str(born)) if asked[1] == "/born" else usual(*asked))""")

@@ -14,12 +14,11 @@ import unittest
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from scripted_test import ROOT, main, needs_namespaces, run  # noqa: E402
+from scripted_test import ROOT, go_cache, main, needs_namespaces, run  # noqa: E402
 
 CLEAVE = Path(sys.argv.pop(1)).absolute()
 TESTDATA = Path(__file__).resolve().parent / "testdata"
-# Compiling Go's own library takes far longer than the tests, so the build keeps it.
-GO_CACHE = str(CLEAVE.with_name("go-cache"))
+GO_CACHE = go_cache(CLEAVE)
 MODULES = str(ROOT / "targets/clients")
 
 

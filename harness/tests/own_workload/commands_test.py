@@ -14,28 +14,34 @@ import uuid
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from scripted_test import needs_namespaces, run, run_and_report
+from scripted_test import as_one_file, needs_namespaces, run, run_and_report
 
 CLEAVE = sys.argv.pop(1)
 # kv.py put VALUE, expect VALUE, or load. It exits with 3 if the store does not answer.
-KV = """
-import os, sys, urllib.request
-def ask(body=None):
-    url = os.environ.get("URL", os.environ["STORE_URL"]) + "/v1/kv/x"
-    request = urllib.request.Request(url, body, method="PUT" if body else "GET")
-    return urllib.request.urlopen(request, timeout=60).read().decode()
+# Its pauses keep a load, and a command that Cleave repeats, from taking a whole core.
+KV = as_one_file("""
+import os, sys, time
+from toy_http import request
+def ask(body=""):
+    host, port = os.environ.get("URL", os.environ["STORE_URL"]).removeprefix("http://").split(":")
+    status, text = request((host, int(port)), "PUT" if body else "GET", "/v1/kv/x", body, 60)
+    if status != 200:
+        raise OSError(f"status {status}")
+    return text
 try:
     while sys.argv[1] == "load":
-        ask(b'{"value":1}')
+        ask('{"value":1}')
+        time.sleep(0.02)
     if sys.argv[1] == "put":
-        ask(b'{"value":%s}' % sys.argv[2].encode())
+        ask('{"value":%s}' % sys.argv[2])
+        time.sleep(0.2)
     elif sys.argv[2] not in (found := ask()):
         sys.exit("found " + found)
 except OSError as error:
     print(error)
     sys.exit(3)
-"""
-KV_PY = f"{sys.executable} -I kv.py"
+""")
+KV_PY = f"{sys.executable} -IS kv.py"
 PUT, LOAD = f"{KV_PY} put 1", f"{KV_PY} load"
 CHECK_ONE = ["--setup", PUT, "--check", f"{KV_PY} expect 1"]
 CALM = ["--nemesis", "none", "--time-limit", "3s"]
@@ -368,7 +374,7 @@ class ManyRuns(Case):
 
 
 class Saboteur(Case):
-    PROGRAM = [sys.executable, "-I", str(Path(__file__).resolve().parent / "sabotaged_set.py")]
+    PROGRAM = [sys.executable, "-IS", str(Path(__file__).resolve().parent / "sabotaged_set.py")]
 
     def verdict(self, misbehaviour):
         """The second start of the nodes ends the fault, and the third one is the audit's."""
@@ -383,8 +389,8 @@ class Saboteur(Case):
         (folder / "faults.json").write_text(json.dumps({"faults": faults}))
         program = " ".join(self.PROGRAM)
         waits = misbehaviour[0] in ("refuses", "hangs")
-        done = run(CLEAVE, "test", "set.json", "--run", f"{program} load", "--check",
-                   f"{program} check", "--schedule", "faults.json", "--time-limit", "6s",
+        done = run(CLEAVE, "test", "set.json", "--run", f"{program} load && sleep 0.3",
+                   "--check", f"{program} check", "--schedule", "faults.json", "--time-limit", "6s",
                    "--recovery-time", "6s" if waits else "2m", cwd=folder)
         return done.returncode, done.stdout + done.stderr
 

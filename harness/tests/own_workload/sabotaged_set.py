@@ -7,7 +7,6 @@ import os
 import socket
 import sys
 import time
-import uuid
 from pathlib import Path
 from socketserver import StreamRequestHandler, ThreadingTCPServer
 
@@ -51,7 +50,7 @@ def ask(host: str, element: str = "") -> set[str]:
 def work(role: str) -> None:
     hosts = os.environ["STORE_HOSTS"].split(",")
     for host in hosts:
-        element = uuid.uuid4().hex
+        element = os.urandom(16).hex()
         ask(host, element)
         with open("acknowledged", "a") as file:
             print(element, file=file)

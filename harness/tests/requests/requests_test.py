@@ -8,15 +8,16 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from scripted_test import run_and_report
+from scripted_test import as_one_file, run_and_report
 
 CLEAVE = sys.argv.pop(1)
 SHRINK = ["shrink", "store/latest", "--runs", "1", "--output", "small", "--yes"]
 QUICK = ["--nemesis", "none", "--op-timeout", "30s", "--concurrency", "3", "--rate", "0"]
 # Its bugs: it forgets to log "double" for a key that is locked, or crashes if that key is dropped.
 # With "forget-and-count", each key also has a revision, so one forgotten write changes later keys.
-SERVER = """
-import http.server, json, os, sys
+SERVER = as_one_file("""
+import json, os, sys
+from toy_http import listen
 data, locked, log, applied, jammed = {}, set(), open("log", "a+", buffering=1), [], []
 def apply(command, key, *number):
     applied.append(key)
@@ -32,51 +33,44 @@ for line in log: apply(*line.split())
 needed = {"forget-after-kill": 1, "forget-after-two-kills": 2}.get(sys.argv[2], 0)
 forgets = sys.argv[2].startswith("forget") and applied.count("start") >= needed
 print("note start", file=log)
-class Handler(http.server.BaseHTTPRequestHandler):
-    def log_message(self, *_): pass
-    def answer(self, code, text):
-        self.send_response(code)
-        self.end_headers()
-        self.wfile.write(text.encode())
-    def do_GET(self):
-        if self.path == "/ready": return self.answer(503 if "ready" in jammed else 200, "")
-        if "dump" in jammed: return self.answer(503, "")
-        lines = [json.dumps({"name": key, "value": value}) for key, value in data.items()]
-        self.answer(200, "".join(line + "\\n" for line in lines))
-    def do_POST(self):
-        words = self.path[1:].split("/")
-        if words[0] == "never": return self.answer(400, "")
-        if sys.argv[2] == "read-only" and "start" in applied and words[0] != "lock":
-            return self.answer(400, "")
-        if sys.argv[2] == "keeps-nothing": return self.answer(200, "done")
-        if words[0] == "jam": jammed.append(words[1])
-        if words[0] == "drop" and words[1] in locked and sys.argv[2] == "crash": os.abort()
-        apply(*words)
-        if not (words[0] == "double" and words[1] in locked and forgets):
-            print(*words, file=log)
-        self.answer(200, "done")
-http.server.HTTPServer((sys.argv[1], 7000), Handler).serve_forever()
-"""
-REQUESTS = """
-import http.client
+def get(path):
+    if path == "/ready": return 503 if "ready" in jammed else 200, ""
+    if "dump" in jammed: return 503, ""
+    lines = [json.dumps({"name": key, "value": value}) for key, value in data.items()]
+    return 200, "".join(line + "\\n" for line in lines)
+def answer(method, path, _):
+    if method == "GET": return get(path)
+    words = path[1:].split("/")
+    if words[0] == "never": return 400, ""
+    if sys.argv[2] == "read-only" and "start" in applied and words[0] != "lock": return 400, ""
+    if sys.argv[2] == "keeps-nothing": return 200, "done"
+    if words[0] == "jam": jammed.append(words[1])
+    if words[0] == "drop" and words[1] in locked and sys.argv[2] == "crash": os.abort()
+    apply(*words)
+    if not (words[0] == "double" and words[1] in locked and forgets):
+        print(*words, file=log)
+    return 200, "done"
+listen((sys.argv[1], 7000), answer, threads=False).serve_forever()
+""")
+REQUESTS = as_one_file("""
 from cleave_api import Api, Connection, Rejected, Template
+from toy_http import request
 class Client(Connection):
     def __init__(self, store): self.host = store.host
     def send(self, text):
-        server = http.client.HTTPConnection(self.host, 7000)
-        server.request("POST", "/" + text.replace(" ", "/"))
-        if server.getresponse().status != 200: raise Rejected("no such command")
+        status, _ = request((self.host, 7000), "POST", "/" + text.replace(" ", "/"), timeout=600)
+        if status != 200: raise Rejected("no such command")
 class Requests(Api):
     length, shares = 20, [1]
     templates = {name: Template(name + " {scope}:{word}", always=True)
                  for name in ("lock", "double", "drop", "never")} | {"set": Template(
                      "set {scope}:{word} {small}", always=True)}
-"""
+""")
 STORE = {"name": "toy", "nodes": 1, "offers": {"register": ["read", "write"]}, "client": ["false"],
          "settings": {"bug": ["none", "forget", "forget-after-kill", "forget-after-two-kills",
                               "forget-and-count", "crash", "read-only", "keeps-nothing"]},
          "api": "requests.py", "ready": "http://{ip}:7000/ready",
-         "start": [sys.executable, "{dir}/server.py", "{ip}", "{bug}"],
+         "start": [sys.executable, "-S", "{dir}/server.py", "{ip}", "{bug}"],
          "audit": {"dump": "http://{ip}:7000/", "restart": "kill", "patience": "1s"}}
 
 
@@ -137,6 +131,12 @@ class Requests(Case):
         self.assertRegex((self.folder / "small/report.html").read_text(), r"\d → 2<[^→]*requests<")
         self.cleave(0, "test", "toy.json", "--workload", "api", *QUICK, "--requests",
                     "small/requests.json")
+
+    def test_a_crash_names_no_scope_and_is_shrunk_all_the_same(self):
+        texts = ["set api000:a 1", "lock api001:b", "double api000:a", "drop api001:b"]
+        requests = [{"text": text, "scope": text.split()[1][:6]} for text in texts]
+        self.play(1, requests, [], "--set", "bug=crash", "--recovery-time", "0")
+        self.assertIn("to 2 requests and no faults", self.cleave(1, *SHRINK))
 
     def test_a_fault_takes_turns_with_the_requests_and_stands_between_them_in_the_script(self):
         texts = ["set api000:a 1", "lock api000:b", "drop api000:a", "double api000:b"]
@@ -215,12 +215,6 @@ class Requests(Case):
 
 
 class LongShrinks(Case):
-    def test_a_crash_names_no_scope_and_is_shrunk_all_the_same(self):
-        texts = ["set api000:a 1", "lock api001:b", "double api000:a", "drop api001:b"]
-        requests = [{"text": text, "scope": text.split()[1][:6]} for text in texts]
-        self.play(1, requests, [], "--set", "bug=crash", "--recovery-time", "0")
-        self.assertIn("to 2 requests and no faults", self.cleave(1, *SHRINK))
-
     def test_damage_that_spreads_to_innocent_scopes_is_shrunk_to_its_cause(self):
         # With this seed, the first choices by name are right, and a later one is wrong.
         self.cleave(1, "test", "toy.json", "--workload", "api", "--set", "bug=forget-and-count",

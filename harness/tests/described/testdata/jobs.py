@@ -4,13 +4,13 @@ The broker keeps its jobs in memory, and gives a job out again half a second aft
 "patient" one does so after an hour.
 """
 import fcntl
-import http.server
 import json
 import os
 import sys
 import threading
 import time
-import urllib.request
+
+from toy_http import listen, request
 
 ROLE, HOST, MISTAKE = (sys.argv[1:] + [""])[:3]
 LEASE = 3600 if MISTAKE == "patient" else 0.5
@@ -20,8 +20,8 @@ jobs, charges, guard = {}, [], threading.Lock()
 def ask(path):
     # In faster time, a worker with the short timeout exits.
     timeout = 3600 if MISTAKE == "no-commit" else 1
-    with urllib.request.urlopen(os.environ["BROKER"] + path, timeout=timeout) as answer:
-        return json.load(answer)
+    host, port = os.environ["BROKER"].removeprefix("http://").split(":")
+    return json.loads(request((host, int(port)), "GET", path, timeout=timeout)[1])
 
 
 def broker(verb, number):
@@ -50,18 +50,10 @@ def service(verb, number):
     return ask("/charges")
 
 
-class Handler(http.server.BaseHTTPRequestHandler):
-    def do_GET(self):
-        verb, _, number = self.path[1:].partition("/")
-        with guard:
-            body = json.dumps({"broker": broker, "service": service}[ROLE](verb, int(number or 0)))
-        self.send_response(200)
-        self.send_header("Content-Length", str(len(body)))
-        self.end_headers()
-        self.wfile.write(body.encode())
-
-    def log_message(self, *_):
-        pass
+def answer(_method, path, _body):
+    verb, _, number = path[1:].partition("/")
+    with guard:
+        return 200, json.dumps({"broker": broker, "service": service}[ROLE](verb, int(number or 0)))
 
 
 def work():
@@ -92,7 +84,7 @@ def hold():
 
 
 if ROLE in ("broker", "service"):
-    http.server.ThreadingHTTPServer((HOST, 8000), Handler).serve_forever()
+    listen((HOST, 8000), answer).serve_forever()
 if "UP" in os.environ:
     open(os.environ["UP"], "w").close()
 while True:

@@ -2,22 +2,19 @@
 
 Each test appends its own lines, and then a call of `serve`.
 """
-import http.client
 import sys
 import threading
-from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
+
+from toy_http import listen, request
 
 PORT, DATA = int(sys.argv[1]), Path(".")
 
 
 def ask(method, path, body=""):
     try:
-        link = http.client.HTTPConnection("127.0.0.1", 9001, timeout=1)
-        link.request(method, path, body)
-        reply = link.getresponse()
-        return reply.status, reply.read().decode()
-    except (OSError, http.client.HTTPException):
+        return request(("127.0.0.1", 9001), method, path, body)
+    except OSError:
         return 503, "later"
 
 
@@ -35,14 +32,5 @@ def usual(method, path, body):
 
 
 def serve(answer=usual, port=PORT):
-    class Handler(BaseHTTPRequestHandler):
-        def do_GET(self):
-            body = self.rfile.read(int(self.headers["Content-Length"] or 0)).decode()
-            status, text = answer(self.command, self.path, body)
-            head = f"HTTP/1.0 {status} X\r\nContent-Length: {len(text)}\r\n\r\n"
-            self.wfile.write((head + text).encode())
-
-        do_POST = do_DELETE = do_GET
-
-    HTTPServer.request_queue_size = 64
-    threading.Thread(target=HTTPServer(("127.0.0.1", port), Handler).serve_forever).start()
+    server = listen(("127.0.0.1", port), answer, "GET POST DELETE", threads=False)
+    threading.Thread(target=server.serve_forever).start()

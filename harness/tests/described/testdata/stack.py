@@ -2,16 +2,15 @@
 
 The role app passes requests on to the database. A worker exits as soon as the database is away.
 """
-import http.server
 import json
 import sys
 import threading
 import time
-import urllib.request
 from pathlib import Path
 
+from toy_http import listen, request
+
 ROLE, IP, DATABASES = sys.argv[1], sys.argv[2], sys.argv[3].split(",")
-OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 LOG = Path("elements")
 SILENCE = 2.5  # seconds after which the standby takes over
 
@@ -19,9 +18,11 @@ SILENCE = 2.5  # seconds after which the standby takes over
 def ask(path, hosts):
     for host in hosts:
         try:
-            return json.load(OPENER.open(f"http://{host}:8000{path}", timeout=1))
-        except (OSError, ValueError, http.client.HTTPException):
+            status, text = request((host, 8000), "GET", path)
+        except OSError:
             continue
+        if status == 200:
+            return json.loads(text)
     return None
 
 
@@ -52,15 +53,9 @@ def forward(path):
     return None if path == "/leads" else ask(path, DATABASES)
 
 
-class Handler(http.server.BaseHTTPRequestHandler):
-    def do_GET(self):
-        answer = ANSWER(self.path)
-        self.send_response(503 if answer is None else 200)
-        self.end_headers()
-        self.wfile.write(json.dumps(answer).encode())
-
-    def log_message(self, *_):
-        pass
+def respond(_method, path, _body):
+    answer = ANSWER(path)
+    return 503 if answer is None else 200, json.dumps(answer)
 
 
 if ROLE == "worker":
@@ -71,4 +66,4 @@ if ROLE == "worker":
         time.sleep(0.05)
     sys.exit("the database is away")
 ANSWER = Database().answer if ROLE == "db" else forward
-http.server.ThreadingHTTPServer((IP, 8000), Handler).serve_forever()
+listen((IP, 8000), respond).serve_forever()
