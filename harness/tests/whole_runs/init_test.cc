@@ -160,7 +160,7 @@ std::vector<std::string> ShippedStores() {
   for (const std::string store : {"minio", "garage"})
     std::ranges::replace(tests, store, store + " --workload register");
   // Five nodes of these keep two cores busy for half a minute before they serve.
-  for (const std::string store : {"rabbitmq", "pg-auto-failover"})
+  for (const std::string store : {"rabbitmq", "pg-auto-failover", "patroni"})
     std::ranges::replace(tests, store, store + " --nodes 3");
   return tests;
 }
@@ -200,12 +200,12 @@ INSTANTIATE_TEST_SUITE_P(Every, ShippedMigrationEndToEnd, testing::ValuesIn(Ship
 TEST(FetchedStoresEndToEnd, AreNotBlamedForLateDeliveriesOrABrokenPool) {
   if (!WhyNoNamespaces().empty()) GTEST_SKIP() << WhyNoNamespaces();
   const std::pair<std::string, const char*> patches[] = {
-      {"S=rabbitmq W=queue", R"(
+      {"S=rabbitmq W=queue N=1", R"(
 from pika.adapters.blocking_connection import BlockingChannel as Channel
 consume = Channel.basic_consume
 Channel.basic_consume = lambda self, queue, _: consume(self, queue, lambda *_: None)
 )"},
-      {"S=mongodb W=append", R"(
+      {"S=mongodb W=append N=3", R"(
 import pymongo
 pools, update = [], pymongo.collection.Collection.update_one
 def update_unless_first_pool(self, *args, **options):
@@ -223,8 +223,8 @@ pymongo.collection.Collection.update_one = update_unless_first_pool
                  " && T=$(dirname " __FILE__ R"()/../../../targets/$S &&
       cp -r $T . && $C install $S &&
       cat patch $T/client.py >$S/client.py &&
-      $C test $S/$S.json --workload $W --nemesis none --ops 200 --concurrency 3 \
-        --nodes 3 --op-timeout 20s && grep -qE '"ok".*(append|drain)' store/latest/history.jsonl)");
+      $C test $S/$S.json --workload $W --nemesis none --ops 200 --concurrency 3 --nodes $N \
+        --op-timeout 20s && grep -qE '"ok".*(append|drain)' store/latest/history.jsonl)");
     EXPECT_EQ(result.exit_code, 0) << variables << "\n" << result.output;
   }
 }
