@@ -98,6 +98,8 @@ void WorkBook::TakeJob(const Event& event) {
   has_repetition_ = --open_runs_[job] < 0 || has_repetition_;
   if (job < first_fresh_job_ && waited) last_progress_ = event.time;
   Worker& worker = workers_[event.node];
+  if (worker.runs_jobs) worker.cycle = event.time - worker.last_job;
+  worker.last_job = event.time;
   worker.runs_jobs = true;
   if (waited && (worker.latency == 0 || event.time - accepted.mapped() < worker.latency))
     worker.latency = event.time - accepted.mapped();
@@ -246,10 +248,14 @@ bool WorkBook::IsAmidJob(const std::string& node, double share, int64_t now) con
   if (!IsWorker(node) || workers_.at(node).latency == 0) return true;
   const auto runners = std::ranges::count_if(workers_ | std::views::values, &Worker::runs_jobs);
   const auto queued = static_cast<int64_t>(Queued());
-  if (queued > runners) return true;
+  const Worker& worker = workers_.at(node);
+  const auto has_lasted = [&](int64_t since, int64_t usual) {
+    return static_cast<double>(now - since) >= share * static_cast<double>(usual);
+  };
+  // Right after its line, a worker still reports that job, and has not taken the next one.
+  if (queued > runners) return has_lasted(worker.last_job, worker.cycle);
   if (queued == 0 || (queued < runners && workers_.at(last_runner_).follower != node)) return false;
-  const auto age = static_cast<int64_t>(share * static_cast<double>(workers_.at(node).latency));
-  return now - waiting_.upper_bound(newest_run_)->second >= age;
+  return has_lasted(waiting_.upper_bound(newest_run_)->second, worker.latency);
 }
 
 std::vector<std::string> WorkBook::Workers() const {

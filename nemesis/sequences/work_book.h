@@ -62,8 +62,8 @@ class WorkBook {
   /// Whether a write on the node has been open for this share of the time that its last one took.
   /// True if the node has no writes.
   bool IsAmidWrite(const std::string& node, double share, int64_t now) const;
-  /// The same for a job. A worker logs only a job's end, so it counts as busy if jobs wait for all
-  /// workers, or if one waits and it is the worker's turn. True if none of its jobs has waited.
+  /// The same for a job. A worker logs only a job's end. If jobs wait for all workers, the next one
+  /// begins there. Otherwise one must wait for this worker. True if none of its jobs has waited.
   bool IsAmidJob(const std::string& node, double share, int64_t now) const;
 
   bool has_effects() const { return has_effects_; }
@@ -105,6 +105,8 @@ class WorkBook {
     bool runs_jobs = false, owes_job = false, works = false;
     int acquires = 0;      // since the last fault
     int64_t latency = 0;   // of its quickest job that has waited, from the acceptance on
+    int64_t last_job = 0;  // when it ended
+    int64_t cycle = 0;     // between the ends of its last two jobs
     std::string follower;  // who last ran the job after one of this worker's
   };
   struct Lock {

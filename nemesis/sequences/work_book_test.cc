@@ -49,13 +49,21 @@ TEST(WorkBook, AWorkerOfASlowClientIsAmidAJobOnlyWhileItHasOne) {
   }
 }
 
-TEST(WorkBook, EachWorkerIsAmidAJobBehindAFullQueue) {
-  WorkBook book(20 * kSecond, {}, true);
-  for (int64_t job = 0; job < 8; ++job) RecordJob(&book, "enqueue", "store", job, 0);
-  RecordJob(&book, "dequeue", "n1", 0, kSecond);
-  RecordJob(&book, "dequeue", "n2", 1, kSecond);
-  EXPECT_TRUE(book.IsAmidJob("n1", 0.5, kSecond));
-  EXPECT_TRUE(book.IsAmidJob("n2", 0.5, kSecond));
+TEST(WorkBook, BehindAFullQueueAWorkerIsAmidAJobOnlyWellAfterItsLastOne) {
+  for (uint64_t seed = 0; seed < 100; ++seed) {
+    Random random = Random::For(seed, "full");
+    const int64_t workers = random.Between(1, 4), cycle = random.Between(20, 2000) * kMillisecond;
+    WorkBook book(20 * kSecond, {}, true);
+    for (int64_t job = 0; job < 50; ++job) RecordJob(&book, "enqueue", "store", job, 0);
+    for (int64_t job = 0; job < 4 * workers; ++job) {
+      const auto node = std::format("n{}", job % workers);
+      const int64_t ended = kSecond + job * cycle / workers;
+      RecordJob(&book, "dequeue", node, job, ended);
+      if (job < workers) continue;  // The book must first see a whole cycle.
+      EXPECT_FALSE(book.IsAmidJob(node, 0.5, ended + cycle / 4)) << "seed " << seed;
+      EXPECT_TRUE(book.IsAmidJob(node, 0.5, ended + cycle * 3 / 4)) << "seed " << seed;
+    }
+  }
 }
 
 TEST(WorkSteps, StrikesAtANodeWithJobsAndWritesWaitForOnlyOneOfThemInTurn) {
