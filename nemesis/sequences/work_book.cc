@@ -255,7 +255,8 @@ bool WorkBook::IsAmidJob(const std::string& node, double share, int64_t now) con
   // Right after its line, a worker still reports that job, and has not taken the next one.
   if (queued > runners) return has_lasted(worker.last_job, worker.cycle);
   if (queued == 0 || (queued < runners && workers_.at(last_runner_).follower != node)) return false;
-  return has_lasted(waiting_.upper_bound(newest_run_)->second, worker.latency);
+  return has_lasted(waiting_.upper_bound(newest_run_)->second, worker.latency) &&
+         has_lasted(worker.last_job, std::min(worker.cycle, worker.latency));
 }
 
 std::vector<std::string> WorkBook::Workers() const {

@@ -66,6 +66,19 @@ TEST(WorkBook, BehindAFullQueueAWorkerIsAmidAJobOnlyWellAfterItsLastOne) {
   }
 }
 
+TEST(WorkBook, AJobThatHasWaitedBehindAnotherBeginsAtTheEndOfThatOne) {
+  WorkBook book(20 * kSecond, {}, true);
+  RecordJob(&book, "enqueue", "store", 0, 0);
+  for (int64_t job = 0; job < 4; ++job) {
+    const int64_t ended = (job + 1) * kSecond;
+    RecordJob(&book, "enqueue", "store", job + 1, ended - kSecond * 9 / 10);
+    RecordJob(&book, "dequeue", "n1", job, ended);
+    if (job == 0) continue;
+    EXPECT_FALSE(book.IsAmidJob("n1", 0.5, ended + kSecond / 4));
+    EXPECT_TRUE(book.IsAmidJob("n1", 0.5, ended + kSecond * 3 / 4));
+  }
+}
+
 TEST(WorkSteps, StrikesAtANodeWithJobsAndWritesWaitForOnlyOneOfThemInTurn) {
   const auto book = std::make_shared<WorkBook>(20 * kSecond, std::vector<std::string>{"n1"}, true);
   RecordJob(book.get(), "enqueue", "n1", 0, 0);
