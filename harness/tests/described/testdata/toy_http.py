@@ -1,7 +1,6 @@
 """Just enough HTTP for the toy stores.
 
-The tests start them thousands of times, and Python's own modules for HTTP take twice as long to
-load as the rest of a toy. They would also take most of the time of a request.
+The tests start them very often, and Python's own modules for HTTP would double the time of a start.
 """
 import contextlib
 import socket
